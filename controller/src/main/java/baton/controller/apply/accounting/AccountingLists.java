@@ -9,6 +9,7 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
+import baton.controller.model.Qos;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
@@ -51,7 +52,7 @@ public final class AccountingLists {
             });
     next = each(change, "user", command.removedUsers(), next, Accounting::withoutUser);
     next = each(change, "wckey", command.removedWckeys(), next, Accounting::without);
-    next = each(change, "QOS", command.qos(), next, Accounting::with);
+    next = each(change, "QOS", command.qos(), next, (all, one) -> withQos(change, all, one));
     next = each(change, "user", command.users(), next, Accounting::with);
     boolean checked = change.follows(AccountingRule.NO_ACCOUNT_IS_ABOVE_ITSELF);
     next =
@@ -63,6 +64,7 @@ public final class AccountingLists {
             (all, one) -> checked ? withoutCircle(all, one) : all.with(one));
     next = each(change, "wckey", command.wckeys(), next, Accounting::with);
     change.put(next);
+    RelativeQos.readAfter(change, command.afterConfigure());
     if (!command.associations().isEmpty()) {
       find(change);
       if (!command.moreFollow()) {
@@ -88,6 +90,10 @@ public final class AccountingLists {
       change.put(change.facts().toBuilder().clusterNumber(command.clusterNumber()));
     }
     return Reply.ACCEPTED;
+  }
+
+  private static Accounting withQos(Change change, Accounting all, Qos reported) {
+    return all.with(RelativeQos.reported(change, all, reported));
   }
 
   /** A reservation that was for this QOS alone is then for none. */

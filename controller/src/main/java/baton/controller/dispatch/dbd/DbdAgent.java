@@ -79,6 +79,7 @@ public final class DbdAgent implements Worker {
   private DbdSession session;
   private List<String> address;
   private ClusterConfig readWith;
+  private long readAfterConfigure;
   private boolean checksTres;
   private List<TresRecord> addedTres = List.of();
   private long addedNanos;
@@ -287,6 +288,11 @@ public final class DbdAgent implements Worker {
       lists.readAgain(); // it may name other TRES
     }
     readWith = config;
+    long configure = log.state().facts().configureAwaitingQos();
+    if (configure != 0 && configure != readAfterConfigure) {
+      lists.readAgain(); // even an unchanged slurm.conf applies Relative flags
+    }
+    readAfterConfigure = configure;
     attempt(
         READING,
         () -> {

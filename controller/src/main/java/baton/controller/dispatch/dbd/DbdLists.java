@@ -17,7 +17,6 @@ import baton.controller.model.accounting.WckeyId;
 import baton.controller.rules.accounting.AccountingDifference;
 import baton.controller.rules.accounting.AccountingRecords;
 import baton.controller.rules.accounting.ClusterRecords;
-import baton.controller.rules.limit.RelativeLimits;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.QosRecord;
 import baton.protocol.message.UserDetail;
@@ -43,13 +42,9 @@ final class DbdLists {
   private final DbdQueries queries;
   private final UserIds ids;
   private final Quarantine quarantine;
-  private final boolean flagsLag;
+  private boolean hasReadQos;
 
-  /**
-   * @param flagsLag whether a change of a QOS's Relative flag waits for a reconfiguration
-   */
-  DbdLists(DbdQueries queries, UserIds ids, Quarantine quarantine, boolean flagsLag) {
-    this.flagsLag = flagsLag;
+  DbdLists(DbdQueries queries, UserIds ids, Quarantine quarantine) {
     this.queries = queries;
     this.ids = ids;
     this.quarantine = quarantine;
@@ -67,6 +62,7 @@ final class DbdLists {
     Accounting known = state.accounting();
     List<AccountingChanged> changes =
         new ArrayList<>(AccountingDifference.between(known, kept(state, all, changed), now));
+    answerConfigure(changes, state.facts().configureAwaitingQos(), now);
     List<RemoteLicense> licenses = queries.licenses();
     List<RemoteLicense> before =
         state.facts().remoteLicenses().stream()
@@ -80,6 +76,17 @@ final class DbdLists {
           AccountingChanged.builder().time(now).licensesTold(true).licenses(licenses).build());
     }
     return changes;
+  }
+
+  /** The answer goes with the QOS, so that no job is judged between the two. */
+  private void answerConfigure(List<AccountingChanged> changes, long configure, Instant now) {
+    if (configure != 0 && hasReadQos) {
+      AccountingChanged.Builder withQos =
+          changes.isEmpty()
+              ? AccountingChanged.builder().time(now)
+              : changes.removeFirst().toBuilder();
+      changes.addFirst(withQos.afterConfigure(configure).build());
+    }
   }
 
   private Accounting kept(ClusterState state, Optional<Listed> all, ChangedRecords changed)
@@ -133,7 +140,8 @@ final class DbdLists {
   private Accounting withQos(Accounting before, Accounting known) throws IOException {
     Accounting kept = before;
     List<QosRecord> read = queries.qos();
-    if (read.isEmpty()) {
+    hasReadQos = !read.isEmpty();
+    if (!hasReadQos) {
       // an aborted query, see Removals; nobody deletes the last QOS
       for (Qos one : known.qos().values()) {
         kept = kept.with(one);
@@ -144,15 +152,16 @@ final class DbdLists {
           with(
               kept,
               "QOS " + one.name(),
-              all -> all.with(succeeding(known, AccountingRecords.of(one))),
+              all -> all.with(withKnownLag(known, AccountingRecords.of(one))),
               all -> known.qos().get(QosId.of(one.id())).map(all::with).orElse(all));
     }
     return kept;
   }
 
-  private Qos succeeding(Accounting known, Qos read) {
-    Qos before = known.qos().get(read.id()).orElse(null);
-    return flagsLag && before != null ? RelativeLimits.succeeding(before, read) : read;
+  /** slurmdbd does not keep which limits lag, so that is no difference. */
+  private static Qos withKnownLag(Accounting known, Qos read) {
+    int lagging = known.qos().get(read.id()).map(Qos::laggingLimits).orElse(0);
+    return read.toBuilder().laggingLimits(lagging).build();
   }
 
   private Accounting with(Accounting before, Listed read, Accounting known) {

@@ -9,7 +9,6 @@ import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Format;
 import baton.controller.rules.accounting.AccountingDifference;
 import baton.protocol.message.AccountingUpdate;
 import java.io.IOException;
@@ -52,9 +51,6 @@ final class ListReader {
 
   /** Whether this session's database was seen to hold the cluster's accounts. */
   private boolean isTrusted;
-
-  /** This controller's first read belongs to its start, which applies every Relative flag. */
-  private boolean hasEverRead;
 
   private boolean wasEmpty;
   private long fullBegunNanos;
@@ -228,9 +224,7 @@ final class ListReader {
         unread.addAll();
         return false;
       }
-      boolean flagsLag = hasEverRead && state.facts().format().atLeast(Format.V5);
-      differences =
-          new DbdLists(queries, ids, quarantine, flagsLag).changes(state, log.now(), all, asked);
+      differences = new DbdLists(queries, ids, quarantine).changes(state, log.now(), all, asked);
     } catch (RemovalConfirmation.IncompleteList doubt) {
       // Only a full read follows: a quick one could fail for ever on what is stale in the state.
       LOG.warn(
@@ -242,7 +236,6 @@ final class ListReader {
     for (AccountingChanged change : differences) {
       takeOver(change);
     }
-    hasEverRead = true;
     return true;
   }
 

@@ -17,7 +17,7 @@ public final class AccountingDifference {
   private AccountingDifference() {}
 
   /**
-   * Commands that make one of the other; none if they are equal.
+   * Commands that make one of the other; none if they are equal. The first has all QOS.
    *
    * @param known what the state has
    * @param kept what it is to have
@@ -96,6 +96,9 @@ public final class AccountingDifference {
       }
       if (isNext(whole.licensesTold())) {
         part.licensesTold(true).licenses(whole.licenses());
+      }
+      if (isNext(whole.afterConfigure() != 0)) {
+        part.afterConfigure(whole.afterConfigure());
       }
       return this;
     }

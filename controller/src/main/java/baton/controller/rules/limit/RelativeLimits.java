@@ -15,7 +15,6 @@ import baton.controller.rules.tres.OtherTres;
 import baton.controller.rules.tres.QosTresLimit;
 import baton.controller.rules.tres.TresId;
 import baton.protocol.type.NoVal;
-import java.util.Objects;
 import java.util.function.LongPredicate;
 
 /**
@@ -31,7 +30,7 @@ public final class RelativeLimits {
   private final ClusterState state;
   private final Amounts all;
 
-  /** That of a whole cluster takes a pass over its nodes, so it waits until a limit needs it. */
+  /** That of a whole cluster prices each kind of node, so it waits until a limit needs it. */
   private long billing;
 
   private RelativeLimits(ClusterState state, Amounts all, long billing) {
@@ -64,23 +63,6 @@ public final class RelativeLimits {
   /** False if no limit of the QOS is a percentage. */
   static boolean applyTo(Qos qos) {
     return QosFlag.RELATIVE.isIn(qos.flags()) || qos.laggingLimits() != 0;
-  }
-
-  /**
-   * What slurmdbd reports of a known QOS, with the limits marked that do not follow its flag yet.
-   * They keep their meaning until the next reconfiguration, as in slurmctld. An administrator may
-   * thus change the flag before the limits, and no job ends for a number that is misread meanwhile.
-   */
-  public static Qos succeeding(Qos known, Qos reported) {
-    boolean relative = QosFlag.RELATIVE.isIn(reported.flags());
-    int lagging = 0;
-    for (QosTresLimit limit : QosTresLimit.ALL) {
-      boolean isPercentage =
-          limit.isPercentageIn(known)
-              && (relative || Objects.equals(limit.of(known), limit.of(reported)));
-      lagging |= isPercentage == relative ? 0 : limit.bit();
-    }
-    return reported.toBuilder().laggingLimits(lagging).build();
   }
 
   private static RelativeLimits base(ClusterState state, PartitionName name, Qos qos) {

@@ -834,15 +834,98 @@ class DbdAgentTest {
   void aRelativeFlagAppliesAtTheStartAndOtherwiseWaits() {
     Qos normal = Qos.builder().id(QosId.of(1)).name("normal").build();
     log.apply(AccountingChanged.builder().time(time.now()).qos(List.of(normal)).build());
-    QosRecord.Builder record = QosRecord.builder().id(1).name("normal");
-    slurmdbd.keepQos(record.flags(QosFlag.RELATIVE.bit()).build());
+    setQosFlags(QosFlag.RELATIVE.bit());
     settle();
-    assertEquals(0, log.state().accounting().qos().require(normal.id()).laggingLimits());
+    assertEquals(0, laggingLimits());
 
-    slurmdbd.keepQos(record.flags(0).build());
-    agent.listsChanged(List.of());
+    setQosFlags(0);
     settle();
-    assertNotEquals(0, log.state().accounting().qos().require(normal.id()).laggingLimits());
+    assertNotEquals(0, laggingLimits());
+
+    long commands = log.state().facts().commandsApplied();
+    setQosFlags(0);
+    settle();
+    assertEquals(commands, log.state().facts().commandsApplied());
+  }
+
+  @Test
+  void aReconfigurationAppliesARelativeFlagThatIsReadLater() {
+    setQosFlags(0);
+    settle();
+    slurmdbd.isAway = true;
+    setQosFlags(QosFlag.RELATIVE.bit());
+    settle();
+    reconfigureUnchanged();
+    settle();
+
+    slurmdbd.isAway = false;
+    settle();
+
+    assertTrue(QosFlag.RELATIVE.isIn(log.state().accounting().qos().require(QosId.of(1)).flags()));
+    assertEquals(0, laggingLimits());
+  }
+
+  @Test
+  void aReconfigurationDuringAReadIsNotLost() {
+    setQosFlags(0);
+    settle();
+    reconfigureUnchanged();
+    slurmdbd.afterListingQos =
+        () -> {
+          setQosFlags(QosFlag.RELATIVE.bit());
+          reconfigureUnchanged();
+        };
+    settle();
+
+    assertTrue(QosFlag.RELATIVE.isIn(log.state().accounting().qos().require(QosId.of(1)).flags()));
+    assertEquals(0, laggingLimits());
+  }
+
+  @Test
+  void aReconfigurationAppliesNoLaterRelativeFlag() {
+    setQosFlags(0);
+    settle();
+    reconfigureUnchanged();
+    settle();
+
+    setQosFlags(QosFlag.RELATIVE.bit());
+    settle();
+
+    assertNotEquals(0, laggingLimits());
+  }
+
+  @Test
+  void aFailoverAppliesNoRelativeFlag() {
+    setQosFlags(0);
+    settle();
+    setQosFlags(QosFlag.RELATIVE.bit());
+    settle();
+    agent.onClose();
+
+    DbdAgent successor =
+        new DbdAgent(
+            new WorkerContext(log, time, quarantine),
+            slurmdbd,
+            this::uid,
+            () -> 6817,
+            () -> {},
+            Runnable::run);
+    assertEquals(1, successor.doWork());
+
+    assertNotEquals(0, laggingLimits());
+  }
+
+  private void setQosFlags(long flags) {
+    slurmdbd.keepQos(QosRecord.builder().id(1).name("normal").flags(flags).build());
+    agent.listsChanged(List.of());
+  }
+
+  private void reconfigureUnchanged() {
+    log.apply(Configure.builder().time(time.now()).config(log.state().config()).build());
+  }
+
+  private int laggingLimits() {
+    return log.state().accounting().qos().require(QosId.of(1)).laggingLimits();
   }
 
   @Test

@@ -45,6 +45,9 @@ public final class FakeSlurmdbd implements Slurmdbd {
   final List<AssociationRecord> associations = new ArrayList<>();
   private List<QosRecord> qos = List.of();
 
+  /** What happens once, after the QOS were listed and before the answer arrives. */
+  Runnable afterListingQos = () -> {};
+
   /** What happens while associations are listed. */
   Runnable whileListing = () -> {};
 
@@ -155,8 +158,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
       return switch (message.type()) {
         case DBD_GET_TRES ->
             new Message(MessageType.DBD_GOT_TRES, DbdTresList.builder().tres(tres).build());
-        case DBD_GET_QOS ->
-            new Message(MessageType.DBD_GOT_QOS, DbdQosList.builder().qos(qos).build());
+        case DBD_GET_QOS -> new Message(MessageType.DBD_GOT_QOS, listedQos());
         case DBD_GET_USERS ->
             new Message(
                 MessageType.DBD_GOT_USERS, DbdUserList.builder().users(List.copyOf(users)).build());
@@ -176,6 +178,14 @@ public final class FakeSlurmdbd implements Slurmdbd {
         case DBD_JOB_START -> recorded((DbdJobStart) message.body());
         default -> returnCode(0);
       };
+    }
+
+    private DbdQosList listedQos() {
+      DbdQosList listed = DbdQosList.builder().qos(qos).build();
+      Runnable meanwhile = afterListingQos;
+      afterListingQos = () -> {};
+      meanwhile.run();
+      return listed;
     }
 
     private List<AssociationRecord> asked(OptionalAssociationCondition which) {

@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What the limits of a Relative QOS come to on two nodes of four CPUs. */
@@ -41,9 +43,7 @@ class RelativeLimitsTest {
 
   /** As sacctmgr changes it under a running controller. */
   private void modify(UnaryOperator<Qos.Builder> change) {
-    Qos known = stored(NORMAL);
-    Qos reported = change.apply(known.toBuilder().laggingLimits(0)).build();
-    limited.qos(_ -> RelativeLimits.succeeding(known, reported).toBuilder());
+    limited.qos(change);
   }
 
   private void reconfigure() {
@@ -80,6 +80,7 @@ class RelativeLimitsTest {
   void withoutTheFlagALimitIsAPercentageUntilItIsSetOrTheClusterReconfigured() {
     TresAmounts half = TresAmounts.of("1=50");
     limited.qos(one -> one.flags(RELATIVE).maxTresPerJob(half).groupTres(half));
+    reconfigure();
 
     modify(one -> one.flags(0).groupTres(TresAmounts.of("1=60")));
 
@@ -89,6 +90,25 @@ class RelativeLimitsTest {
         limited.reason(cluster.accepted(Fixture.batch().minCpus(5))));
     reconfigure();
     assertEquals(half, numbers(NORMAL).maxTresPerJob());
+  }
+
+  @Test
+  void withoutTheFlagALaggingPercentageStillFollowsItsBase() {
+    limited.partition(partition -> partition.billingWeights("CPU=10"));
+    modify(one -> one.flags(RELATIVE).maxTresPerJob(TresAmounts.of("5=50")));
+    reconfigure();
+    modify(one -> one.flags(0));
+    assertEquals(TresAmounts.of("5=40"), numbers(NORMAL).maxTresPerJob());
+
+    cluster.apply(
+        UpdatePartition.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .changes(
+                PartitionChanges.builder().name(main().name()).qos("normal").nodes("n1").build())
+            .build());
+
+    assertEquals(TresAmounts.of("5=20"), numbers(NORMAL).maxTresPerJob());
   }
 
   @Test
@@ -112,6 +132,7 @@ class RelativeLimitsTest {
         .partition(partition -> partition.billingWeights("CPU=10"))
         .qos(one -> one.flags(RELATIVE).maxTresPerJob(half))
         .partitionQos(one -> one.flags(RELATIVE).maxTresPerJob(half));
+    reconfigure();
 
     assertEquals(TresAmounts.of("5=40"), numbers(NORMAL).maxTresPerJob());
     assertEquals(TresAmounts.of("5=40"), numbers(OF_MAIN).maxTresPerJob());
@@ -135,6 +156,7 @@ class RelativeLimitsTest {
       return config.nodes(nodes).partitions(List.of(main(), small));
     });
     limited.qos(one -> one.flags(RELATIVE).maxTresPerJob(TresAmounts.of("1=50,1003=50")));
+    reconfigure();
 
     for (PartitionName name : cluster.state().partitions().keys()) {
       assertEquals(
@@ -146,9 +168,38 @@ class RelativeLimitsTest {
   @Test
   void aRangeOfNodesIsCutToItsShare() {
     limited.qos(one -> one.flags(RELATIVE).maxTresPerJob(TresAmounts.of("4=50")));
+    reconfigure();
     JobId job = cluster.accepted(Fixture.batch().minNodes(1).maxNodes(2));
 
     assertEquals(1, NodeRanges.within(cluster.state(), cluster.job(job), main()).maxNodes());
+  }
+
+  @Test
+  void eachNodeOfTheClusterIsBilledAtItsHighestPrice() {
+    NodeDefinition usual = cluster.state().config().nodes().getFirst();
+    List<NodeDefinition> nodes =
+        IntStream.rangeClosed(1, 5)
+            .mapToObj(i ->
+                usual.toBuilder().name(NodeName.of("n" + i)).gres(i == 2 ? "gpu:2" : null).build())
+            .toList();
+    List<Partition> partitions =
+        List.of(
+            weighted("cheap", "CPU=2,GRES/gpu=50", "n1", "n2", "n3"),
+            weighted("dear", "CPU=10", "n2", "n3", "n4"));
+    limited
+        .qos(one -> one.flags(RELATIVE).maxTresPerJob(TresAmounts.of("5=100")))
+        .configure(config -> config.nodes(nodes).partitions(partitions));
+
+    assertEquals(TresAmounts.of("5=" + (8 + 108 + 40 + 40 + 4)), numbers(NORMAL).maxTresPerJob());
+  }
+
+  private static Partition weighted(String name, String weights, String... nodes) {
+    return Partition.builder()
+        .name(PartitionName.of(name))
+        .nodes(String.join(",", nodes))
+        .members(Stream.of(nodes).map(NodeName::of).toList())
+        .billingWeights(weights)
+        .build();
   }
 
   private Partition main() {

@@ -459,7 +459,9 @@ class StartLimitsTest {
 
   @Test
   void limitsMayBePartsOfTheCluster() {
-    limited.qos(one -> one.flags(QosFlag.RELATIVE.bit()).maxTresPerJob(TresAmounts.of("1=25")));
+    limited
+        .qos(one -> one.flags(QosFlag.RELATIVE.bit()).maxTresPerJob(TresAmounts.of("1=25")))
+        .configure(config -> config);
     assertNull(limited.reason(cluster.accepted(Fixture.batch().minCpus(2))));
     assertEquals(
         JobReason.QOS_MAX_CPU_PER_JOB,
