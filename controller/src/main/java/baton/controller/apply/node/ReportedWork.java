@@ -82,6 +82,9 @@ final class ReportedWork {
                 isScript ? UnsavedLaunches.withHost(change, job, node.name()) : job,
                 step,
                 seen);
+            if (isScript) {
+              LostCompletions.shown(change, change.job(job.id()), seen);
+            }
           } else if (told.add(step.jobId())) {
             boolean leftOver = UnsavedWork.isLeftOver(change, node, said, step.jobId());
             if (!leftOver) {
@@ -90,14 +93,6 @@ final class ReportedWork {
             if (leftOver || !RestoredJobs.mayRunUnknown(change, step.jobId(), node.name())) {
               abort(change, node.name(), step.jobId());
             }
-          }
-        });
-    checkJobsOn(
-        change,
-        node.name(),
-        job -> {
-          if (scripts.contains(job.id())) {
-            LostCompletions.shown(change, job, seen);
           }
         });
     InterruptedLaunches.doubt(change, node, said, rawBoot);

@@ -68,11 +68,17 @@ public final class LostCompletions {
   private static boolean mayHaveGivenUp(Change change, Job job, Node host) {
     return change.follows(LaunchRule.COMPLETIONS_MAY_BE_LOST)
         && JobLifecycle.isActive(job)
-        && !job.restored() // it is never requeued, and may have another batch host by now
+        && !isFromBackup(change, job)
         && !Cron.isOf(job) // nobody could release it, and it waits for its next time anyway
         && (job.launchState() == LaunchState.SENDING || job.launchState() == LaunchState.ACCEPTED)
         && isLongAgo(change, Instants.later(job.startTime(), lastContact(host)))
         && Behaviour.COMPLETIONS_ARE_GIVEN_UP.in(NodeLifecycle.release(change.config(), host));
+  }
+
+  /** Such a job is never requeued, and may have another batch host by now. */
+  private static boolean isFromBackup(Change change, Job job) {
+    Instant restored = change.facts().restoredAt();
+    return restored != null && job.startTime().isBefore(restored);
   }
 
   /**

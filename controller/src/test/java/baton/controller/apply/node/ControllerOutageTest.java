@@ -206,11 +206,13 @@ final class ControllerOutageTest {
   /** It was requeued after the backup, and its script now runs on another node. */
   @Test
   void aRestoredJobLivesOnAnyOfItsSteps() {
-    JobId id = launchedForADay();
+    JobId id = launched(Fixture.batch().minNodes(2).minCpus(2).timeLimitMinutes(600));
     cluster.pass(2 * HOUR);
     cluster.apply(RestoreCluster.builder().time(cluster.now()).build());
     for (int i = 0; i < 3; i++) {
-      cluster.register(N1, RunningStep.builder().jobId(id).stepId(0).build());
+      RunningStep step = RunningStep.builder().jobId(id).stepId(0).build();
+      cluster.register(NodeName.of("n2"), step);
+      cluster.register(N1, step);
       cluster.pass(60);
     }
     assertEquals(JobState.RUNNING, state(id));
