@@ -2782,6 +2782,70 @@ final class ListedCausesTest {
     }
   }
 
+  @Test
+  void addedCpusExcuseAnUpdatesErrorOnlyIfTheyExceedTheCluster() throws IOException {
+    Results error =
+        new Results(
+            "24.11",
+            "stderr: Requested partition configuration not available now for job {a};exit code 1",
+            "exit code 0");
+    String steps =
+        "conf MaxMemPerCPU=500;conf DefMemPerCPU=;"
+            + "conf NodeName=n1 Port=1 Sockets=1 CoresPerSocket=2 ThreadsPerCore=2 RealMemory=4000 Weight=1;"
+            + "conf NodeName=n3 Port=3 Sockets=2 CoresPerSocket=4 ThreadsPerCore=1 RealMemory=2000;"
+            + "a = bob sbatch --hold x;bob scontrol update JobId={a} NumNodes=3";
+    assertTrue(error.passAfter(steps));
+    assertFalse(error.passAfter(steps.replace("ThreadsPerCore=1", "ThreadsPerCore=2")));
+    assertFalse(error.passAfter(steps.replace("NumNodes=3", "NumNodes=2")));
+    assertFalse(error.passAfter(steps.replace("--hold", "--mem=100")));
+    assertFalse(error.passAfter("conf PartitionName=main MaxNodes=2;" + steps));
+  }
+
+  @Test
+  void impliedTasksPerNodeExcuseLostTasksOnlyAfterAnUpdate() throws IOException {
+    String job = "JobId={a} JobName=x;   JobState=PENDING;   NumTasks=";
+    String submission = "a = bob sbatch --gres=gpu:2 --ntasks=2 --tres-per-task=gres/gpu=2 x";
+    String steps = submission + ";bob scontrol update JobId={a} Contiguous=yes";
+    Results lost = new Results("24.11", job + 1, job + 2);
+    assertTrue(lost.passAfter(steps));
+    assertFalse(lost.passAfter(submission));
+    assertFalse(lost.passAfter(steps.replace(" --gres=gpu:2", "")));
+    assertFalse(new Results("24.11", job + 2, job + 1).passAfter(steps));
+    assertFalse(new Results("25.05", job + 1, job + 2).passAfter(steps));
+  }
+
+  @Test
+  void onlyAnArrayMayLackTheTextAboutMaintenance() throws IOException {
+    Results text = reasons("ReqNodeNotAvail", "ReqNodeNotAvail, Reserved for maintenance");
+    String steps = "root scontrol create ReservationName=one Nodes=ALL;a = bob sbatch %sx";
+    assertTrue(text.passAfter(steps.formatted("--bb=one --array=1-3 ")));
+    assertFalse(text.passAfter(steps.formatted("")));
+  }
+
+  @Test
+  void onlyAFutureMagneticReservationExcusesItsReasonForBusyNodes() throws IOException {
+    Results attracted = reasons("Reservation", "Resources");
+    String steps =
+        "root scontrol create ReservationName=one StartTime=now+25minutes Flags=MAGNETIC;"
+            + "a = bob sbatch x";
+    assertTrue(attracted.passAfter(steps));
+    assertFalse(attracted.passAfter(steps.replace(" Flags=MAGNETIC", "")));
+    assertFalse(attracted.passAfter(steps.replace("sbatch", "sbatch --reservation=one")));
+  }
+
+  @Test
+  void excludedComponentsExcuseAMissingReasonOfAnExcludedJob() throws IOException {
+    String excluded =
+        "uid 2001 not in group permitted to use this partition (main). groups allowed: bob";
+    String steps =
+        "root scontrol update PartitionName=main AllowGroups=bob;"
+            + "b = alice sbatch --ntasks=1 : --ntasks=1 x;a = alice salloc x";
+    String queue = STATES + "PENDING||None;{b}+1|";
+    Results untried = reasons("None", excluded);
+    assertTrue(untried.passAfter(steps, queue + "PENDING||" + excluded));
+    assertFalse(untried.passAfter(steps, queue + "RUNNING|n1|None"));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
