@@ -221,7 +221,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
     // in standby, the group's release may itself be assumed, and slurmctld's is still to come
     return versionAssumed
         && log.state().facts().ownership().runs()
-        && !configuration.conf().release().atLeast(EmulatedRelease.of(log.state().config()));
+        && configuration.conf().release().compareTo(EmulatedRelease.of(log.state().config())) < 0;
   }
 
   private void readFiles() throws StartRefused {
