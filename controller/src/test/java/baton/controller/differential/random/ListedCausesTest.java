@@ -2834,6 +2834,53 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyRefusedComponentsExcuseAFailedUpdateByName() throws IOException {
+    String error = "stderr: Job has already finished for job %s;exit code 1";
+    String steps =
+        "a = bob sbatch x;b = bob sbatch -n1 : -n9 x (refused);root scontrol update JobName=x Nice=1";
+    Results unnamed = new Results("26.05", error.formatted("j..."), "exit code 0");
+    assertTrue(unnamed.passAfter(steps));
+    assertFalse(unnamed.passAfter(steps.replace(" (refused)", "")));
+    assertFalse(new Results("26.05", error.formatted("{a}"), "exit code 0").passAfter(steps));
+  }
+
+  @Test
+  void onlyACleanupExcusesTheNodeOfATaskAtALimit() throws IOException {
+    String task = "JOBID|STATE|NODELIST|REASON;{a}_2|RUNNING|%s|None";
+    Results moved = new Results("26.05", task.formatted("n2"), task.formatted("n1"));
+    String submitted =
+        "conf AccountingStorageEnforce=limits;root sacctmgr -i modify user bob set MaxJobs=2;"
+            + "a = bob sbatch --array=0-2 x";
+    String steps = submitted + ";root scontrol requeue Incomplete {a}";
+    assertTrue(moved.passAfter(steps));
+    assertFalse(moved.passAfter(submitted));
+    assertFalse(moved.passAfter("conf Epilog=/bin/true;" + steps));
+  }
+
+  @Test
+  void aGroupExcusesAHoldOnlyIfSlurmctldHadHeldTheJob() throws IOException {
+    Results held =
+        reasons(
+            "uid 2002 not in group permitted to use this partition (main). groups allowed: alice",
+            "BadConstraints");
+    String steps = "a = bob sbatch x;%sroot scontrol update PartitionName=main AllowGroups=alice";
+    assertTrue(held.passAfter(steps.formatted("note unfit {a};")));
+    assertFalse(held.passAfter(steps.formatted("")));
+  }
+
+  @Test
+  void onlyANewPartitionExcusesTheNodesOfAReservation() throws IOException {
+    String shown = "ReservationName=one Nodes=";
+    String steps =
+        "root scontrol create ReservationName=one NodeCnt=1 Flags=REPLACE;"
+            + "root scontrol update ReservationName=one PartitionName=long";
+    Results moved = new Results("26.05", shown + "n1", shown + "n2");
+    assertTrue(moved.passAfter(steps));
+    assertFalse(moved.passAfter(steps.replace("PartitionName=long", "Duration=5")));
+    assertFalse(new Results("24.11", shown + "n1", shown + "n2").passAfter(steps));
+  }
+
+  @Test
   void excludedComponentsExcuseAMissingReasonOfAnExcludedJob() throws IOException {
     String excluded =
         "uid 2001 not in group permitted to use this partition (main). groups allowed: bob";
