@@ -4,7 +4,6 @@ import baton.controller.apply.accounting.RelativeQos;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.BadConstraintsHold;
-import baton.controller.apply.job.RestoredJobs;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.Registration;
 import baton.controller.apply.node.TopologyUpdates;
@@ -110,7 +109,6 @@ final class NodeCreation {
       }
     }
     Reply reply = Registration.registered(change, command);
-    RestoredJobs.confirmComponents(change, command.registration());
     if (mayOfferMore(known, change.node(name))) {
       BadConstraintsHold.releaseFitting(change);
     }

@@ -22,6 +22,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -101,10 +102,11 @@ public final class LaunchResults {
   public static Reply lost(Change change, LaunchLost command) {
     Effect effect = change.effect(command.effectId());
     Job job = isUnmarked(change, effect) ? change.job(effect.jobId()) : inDoubt(change, effect);
-    if (job == null
-        || UnsavedWork.holdIfUnsent(change, job)
-        || Requeueing.holdIfItMayHaveCompleted(
-            change, LostCompletions.markedIfUnheard(change, job))) {
+    if (job == null || UnsavedWork.holdIfUnsent(change, job)) {
+      return Reply.ACCEPTED;
+    }
+    if (LostCompletions.mayHaveCompleted(change, job)) {
+      Requeueing.holdInDoubt(change, job, DoubtfulHolds.UNREPORTED);
       return Reply.ACCEPTED;
     }
     Job again = NextRun.counted(change, abandon(change, job)).build();

@@ -199,22 +199,15 @@ public final class Requeueing {
   public static void lost(Change change, Job missed) {
     Job job = withFailedNode(change, missed);
     if (UnsavedWork.runsAgain(change, job)) {
-      if (!holdIfItMayHaveCompleted(change, job)) {
+      if (job.completionDoubtTime() != null) {
+        holdInDoubt(change, job, DoubtfulHolds.UNREPORTED);
+      } else {
         afterScriptFault(change, job.toBuilder().exitCode(1).build());
       }
     } else if (!UnsavedWork.holdIfUnsent(change, job)) {
       Job failed = job.toBuilder().exitCode(1).launchState(LaunchState.ENDED).build();
       JobEnd.end(change, failed, JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
     }
-  }
-
-  /** Holds a job whose script is missing. False if its node would have reported a completion. */
-  static boolean holdIfItMayHaveCompleted(Change change, Job job) {
-    if (job.completionDoubtTime() == null) {
-      return false;
-    }
-    holdInDoubt(change, job, DoubtfulHolds.UNREPORTED);
-    return true;
   }
 
   /**

@@ -12,8 +12,6 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
-import baton.controller.model.NodeRegistration;
-import baton.controller.model.RunningStep;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.machine.Machines;
@@ -168,20 +166,14 @@ public final class RestoredJobs {
   }
 
   /**
-   * Nodes report a heterogeneous component only while it has a step, so a registration that
-   * confirms the leader confirms all. Else slurmdbd would not learn of their cancellation.
+   * Nodes report a heterogeneous component only while it has a step, so a node that shows the
+   * leader confirms all. Else slurmdbd would not learn of their cancellation.
    */
-  public static void confirmComponents(Change change, NodeRegistration said) {
-    if (change.facts().restoredAt() == null) {
-      return;
-    }
-    for (RunningStep step : said.runningSteps()) {
-      Job job = change.job(step.jobId());
-      if (job != null && HetGroups.isLeader(job) && JobLifecycle.isActive(job) && !job.restored()) {
-        HetGroups.components(change.state(), job).stream()
-            .filter(component -> component.restored() && JobLifecycle.isActive(component))
-            .forEach(component -> change.put(component.toBuilder().restored(false)));
-      }
+  public static void confirmComponents(Change change, Job shown) {
+    if (shown.restored() && HetGroups.isLeader(shown) && JobLifecycle.isActive(shown)) {
+      HetGroups.components(change.state(), shown).stream()
+          .filter(component -> component.restored() && JobLifecycle.isActive(component))
+          .forEach(component -> change.put(component.toBuilder().restored(false)));
     }
   }
 

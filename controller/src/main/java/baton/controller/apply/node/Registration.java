@@ -294,36 +294,21 @@ public final class Registration {
     for (RunningStep step : said.runningSteps()) {
       if (RestoredJobs.mayRunUnknown(change, step.jobId(), said.node())
           && !UnsavedWork.isLeftOver(change, before, said, step.jobId())) {
-        String reason = UnknownWork.reason(change.facts(), step.jobId());
-        dropOutdatedReason(change, change.node(said.node()));
-        Draining.drain(change, said.node(), reason);
-        if (change.follows(NodeRule.UNKNOWN_WORK_IS_ALWAYS_NAMED)
-            && !(NodeLifecycle.has(before, NodeFlag.DRAIN)
-                && UnsavedWork.hasOnlyExternalStepLeft(before, said, step.jobId()))) {
-          nameFirst(change, change.node(said.node()), reason);
+        boolean staysAsItIs =
+            UnknownWork.isOn(change.node(said.node()))
+                || (NodeLifecycle.has(before, NodeFlag.DRAIN)
+                    && UnsavedWork.hasOnlyExternalStepLeft(before, said, step.jobId()));
+        Draining.drain(change, said.node(), UnknownWork.reason(change.facts(), step.jobId()));
+        if (!staysAsItIs && change.follows(NodeRule.UNKNOWN_WORK_IS_ALWAYS_NAMED)) {
+          Node node = change.node(said.node());
+          change.put(
+              node.toBuilder()
+                  .reason(UnknownWork.reason(change.facts(), step.jobId(), node))
+                  .reasonTime(change.now())
+                  .reasonUid(change.config().slurmUserUid())
+                  .build());
         }
       }
-    }
-  }
-
-  /** It would name a job that may have ended. */
-  private static void dropOutdatedReason(Change change, Node node) {
-    if (change.follows(NodeRule.UNKNOWN_WORK_IS_ALWAYS_NAMED)
-        && UnknownWork.isReasonOf(node)
-        && !NodeLifecycle.has(node, NodeFlag.DRAIN)) {
-      change.put(node.toBuilder().reason(null).build());
-    }
-  }
-
-  /** Draining leaves a node the reason that it has, and the handback goes by the reason. */
-  private static void nameFirst(Change change, Node node, String reason) {
-    if (!UnknownWork.isOn(node)) {
-      change.put(
-          node.toBuilder()
-              .reason(node.reason() == null ? reason : reason + "; before that: " + node.reason())
-              .reasonTime(change.now())
-              .reasonUid(change.config().slurmUserUid())
-              .build());
     }
   }
 }

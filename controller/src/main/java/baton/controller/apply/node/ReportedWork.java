@@ -140,6 +140,7 @@ final class ReportedWork {
               .unseen(job.unseen() && !isToShow)
               .mayBeUnsent(job.mayBeUnsent() && !isToShow));
     }
+    RestoredJobs.confirmComponents(change, job);
   }
 
   private static void compareSteps(Change change, Node node, NodeRegistration said) {

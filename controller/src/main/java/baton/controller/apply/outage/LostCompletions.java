@@ -57,12 +57,13 @@ public final class LostCompletions {
     }
   }
 
-  /** The job, marked if its node is still out of contact, as when a launch is given up early. */
-  public static Job markedIfUnheard(Change change, Job job) {
+  /**
+   * Whether a missing script may have completed. The job has no mark yet if its node is still out
+   * of contact, as when a launch is given up early.
+   */
+  public static boolean mayHaveCompleted(Change change, Job job) {
     Node host = change.node(job.batchHost());
-    return host != null && mayHaveGivenUp(change, job, host)
-        ? job.toBuilder().completionDoubtTime(change.now()).build()
-        : job;
+    return job.completionDoubtTime() != null || (host != null && mayHaveGivenUp(change, job, host));
   }
 
   private static boolean mayHaveGivenUp(Change change, Job job, Node host) {

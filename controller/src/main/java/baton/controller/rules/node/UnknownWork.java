@@ -29,13 +29,23 @@ public final class UnknownWork {
             : ", which slurmctld had not saved when it died");
   }
 
+  /**
+   * The same for a node that may have kept another reason. The job comes first, because the
+   * handback goes by that. An earlier reason of this kind is dropped: its job may have ended.
+   */
+  public static String reason(ClusterFacts facts, JobId id, Node node) {
+    return node.reason() == null || isReasonOf(node)
+        ? reason(facts, id)
+        : reason(facts, id) + "; before that: " + node.reason();
+  }
+
   /** Whether a node is drained for that. */
   public static boolean isOn(Node node) {
     return NodeLifecycle.has(node, NodeFlag.DRAIN) && isReasonOf(node);
   }
 
   /** In some releases, a node keeps that reason after it is resumed. */
-  public static boolean isReasonOf(Node node) {
+  private static boolean isReasonOf(Node node) {
     return node.reason() != null && node.reason().startsWith(RUNS);
   }
 
