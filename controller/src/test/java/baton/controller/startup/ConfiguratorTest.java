@@ -62,6 +62,7 @@ final class ConfiguratorTest {
   private final ExecutorService background = Executors.newSingleThreadExecutor();
   private String version = "25.11.0";
   private boolean versionAssumed;
+  private boolean standby;
   private volatile List<SeenController> seen = List.of();
 
   @AfterEach
@@ -109,7 +110,7 @@ final class ConfiguratorTest {
     TimeSource time = TimeSource.system();
     return new Configurator(
         LoadedConfiguration.read(directory.resolve("slurm.conf"), version),
-        new Configurator.StartMode(false, alone, versionAssumed),
+        new Configurator.StartMode(standby, alone, versionAssumed),
         new ForeignControllers(() -> seen, log::state, false),
         log,
         new FormatAdoption(log, Format::newest, time),
@@ -162,6 +163,25 @@ final class ConfiguratorTest {
         (leader, log) -> {
           version = joiner;
           versionAssumed = assumed;
+          reconfigure(configurator(log, false));
+          assertEquals(expected, log.state().config().release());
+        });
+  }
+
+  /** The package starts every controller with --standby, also one that joins a running cluster. */
+  @ParameterizedTest
+  @CsvSource({"false, 25.11", "true, 22.05"})
+  void aStandbyControllerYieldsOnlyToAGroupThatRunsTheCluster(
+      boolean groupStandsBy, String expected) throws Exception {
+    write(1);
+    standby = groupStandsBy;
+    start(
+        false,
+        (leader, log) -> {
+          assertEquals(groupStandsBy, !log.state().facts().ownership().runs());
+          standby = true;
+          version = "22.05.8";
+          versionAssumed = true;
           reconfigure(configurator(log, false));
           assertEquals(expected, log.state().config().release());
         });
