@@ -84,6 +84,13 @@ final class DependencyConditions {
             .filter(inquiry.visibility::showsOwner)
             .orElse(null);
     String standing = other == null || isArray ? "" : "; that job is " + JobWords.state(other);
+    if (term.failed()
+        && Dependencies.isUndecided(Dependencies.Known.of(state), job, term, inquiry.now)) {
+      return condition(
+          JobReason.DEPENDENCY_NEVER_SATISFIED,
+          "The job needs %s, but a restore from a backup has lost that outcome."
+              .formatted(awaited));
+    }
     if (term.failed()) {
       return condition(
           JobReason.DEPENDENCY_NEVER_SATISFIED,

@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.update.ArrayCommands;
+import baton.controller.command.RestoreCluster;
+import baton.controller.command.SignalJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.query.Requester;
 import baton.controller.rules.limit.LimitedCluster;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import org.junit.jupiter.api.Test;
 
 /** What a job inherits from those it waits for, without the help of a forecast. */
@@ -142,6 +148,24 @@ class AwaitedJobsTest {
     JobId held =
         cluster.accepted(job().dependency("afterok:" + last).bitFlags(kills).priorityAsked(0));
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(after("afterany:" + held)));
+  }
+
+  @Test
+  void anOutcomeThatARestoreHasLostIsNamed() {
+    JobId first = cluster.accepted(job());
+    JobId second = after("afternotok:" + first);
+    cluster.apply(RestoreCluster.builder().time(cluster.now()).build());
+    cluster.apply(
+        SignalJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(first).build());
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    assertEquals(
+        "The job needs job "
+            + first
+            + " to fail, but a restore from a backup has lost that outcome.",
+        Explainer.of(cluster.state(), root, null, cluster.job(second))
+            .conditions()
+            .getFirst()
+            .text());
   }
 
   private JobId withFailedTask(JobRequest.Builder request) {

@@ -120,7 +120,10 @@ public enum ClusterRule implements FormatRule {
   /** Under CR_CPU a job fits if its own threads have memory; every thread of a core needed it. */
   MEMORY_LIMITS_SINGLE_THREADS(Format.V5),
 
-  /** A restore spares jobs that were released or requeued since, and their records in slurmdbd. */
+  /**
+   * A restore spares jobs that were released or requeued since, and their records in slurmdbd. An
+   * outcome that it has lost decides no dependency.
+   */
   RESTORES_SPARE_LATER_RUNS(Format.V5),
 
   /** A machine records when it became a controller, which tells the jobs that know of it. */

@@ -190,7 +190,7 @@ public final class Dependents {
 
   private static void store(Change change, Job job, Dependencies.Parsed now) {
     if (!job.request().dependency().equals(now.remaining()) || hasNewFate(change, job, now)) {
-      JobRequest.Builder changed = job.request().toBuilder().dependency(now.remaining());
+      JobRequest.Builder changed = now.into(job.request().toBuilder());
       Job.Builder next = job.toBuilder();
       settleBegin(change, job, now, next, changed);
       JobRequest request = changed.build();
@@ -255,7 +255,7 @@ public final class Dependents {
     return job.dependencyKillTime() != null && !job.dependencyKillTime().isAfter(now);
   }
 
-  /** After a restore the job may run, and the other one only seem to have failed. */
+  /** A job that a restore holds may be running, and must not be cancelled. */
   private static boolean isDoomed(
       Change change, Job job, JobRequest request, Dependencies.Parsed now) {
     return now.never() && isKilled(change, request) && !BackedUpRuns.isInDoubt(change.facts(), job);

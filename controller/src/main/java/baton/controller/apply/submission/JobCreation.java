@@ -104,7 +104,7 @@ final class JobCreation {
     }
     Dependencies.Parsed judged =
         Dependencies.judge(Dependencies.Known.of(change.state()), job.build(), change.now());
-    job.request(job.request().toBuilder().dependency(judged.remaining()).build())
+    job.request(judged.into(job.request().toBuilder()).build())
         .dependencySatisfied(judged.remaining() == null);
     return judged;
   }
@@ -178,7 +178,7 @@ final class JobCreation {
       CountedFor whose = new CountedFor(standing.association(), standing.qos());
       Priorities.submitted(change, asFirstRanked(change, request), whose, job);
     }
-    JobRequest kept = request.toBuilder().dependency(dependency.remaining()).build();
+    JobRequest kept = dependency.into(request.toBuilder()).build();
     return job.id(id)
         .request(kept)
         .givenDependency(

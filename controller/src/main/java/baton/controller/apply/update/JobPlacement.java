@@ -237,7 +237,7 @@ final class JobPlacement {
     if (parsed.refusal() != null) {
       return parsed.refusal();
     }
-    request.dependency(parsed.remaining());
+    parsed.into(request);
     next.givenDependency(
         JobCompRecords.keptDependency(change.state(), wanted.dependency(), parsed.remaining()));
     next.expands(parsed.expands());

@@ -32,6 +32,23 @@ public final class BackedUpRuns {
     return (job.restored() && isGuessed) || isInDoubt(facts, job);
   }
 
+  /** Whether a job that has ended here may have ended otherwise since the backup. */
+  static boolean isOutcomeUnknown(ClusterFacts facts, Job job) {
+    boolean isReported =
+        job.state() == JobState.COMPLETE
+            || job.state() == JobState.FAILED
+            || job.state() == JobState.OUT_OF_MEMORY;
+    return !isReported && (job.restored() || isInDoubt(facts, job));
+  }
+
+  /** Whether an array is from the backup. The id alone does not tell, because ids wrap. */
+  static boolean isOfRestoredArray(ClusterFacts facts, Job head) {
+    return facts.restoredAt() != null
+        && head.arrayJobId().value() <= facts.lastIdInDoubt()
+        // a requeue renews the submit time
+        && (head.restartCount() > 0 || !head.submitTime().isAfter(facts.restoredAt()));
+  }
+
   /** Whether it waited when the backup was made, and nobody has released it since. */
   public static boolean isInDoubt(ClusterFacts facts, Job job) {
     return facts.restoredAt() != null && IN_DOUBT.equals(job.stateDescription());

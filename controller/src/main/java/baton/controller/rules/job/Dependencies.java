@@ -2,6 +2,7 @@ package baton.controller.rules.job;
 
 import baton.controller.model.ArrayIndex;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -54,7 +55,12 @@ public final class Dependencies {
   private enum TermState {
     FULFILLED,
     UNFULFILLED,
-    FAILED
+    FAILED,
+    /**
+     * It asks for an outcome that a restore has lost. It is stored as failed, because an open
+     * condition would be fulfilled when the other job is forgotten.
+     */
+    UNKNOWN
   }
 
   /**
@@ -62,15 +68,29 @@ public final class Dependencies {
    *
    * @param remaining what is not fulfilled, as text; null if nothing is left to wait for
    * @param never true if it can never be fulfilled
+   * @param undecided true if a condition has just failed only because an outcome is unknown
    * @param refusal why the expression is refused; null if it is not
    * @param expands the job that is to be expanded; {@link Expansion#NOBODY} for none
    */
-  public record Parsed(String remaining, boolean never, SlurmError refusal, JobId expands) {
+  public record Parsed(
+      String remaining, boolean never, boolean undecided, SlurmError refusal, JobId expands) {
     /** Depends on nothing. */
-    public static final Parsed NOTHING = new Parsed(null, false, null, Expansion.NOBODY);
+    public static final Parsed NOTHING = new Parsed(null, false, false, null, Expansion.NOBODY);
 
     private static Parsed refused(SlurmError error) {
-      return new Parsed(null, false, error, Expansion.NOBODY);
+      return new Parsed(null, false, false, error, Expansion.NOBODY);
+    }
+
+    /**
+     * Gives a request what remains. An undecided job is exempt from kill_invalid_depend, so that a
+     * person decides. slurmctld heeds that flag too after a handback.
+     */
+    public JobRequest.Builder into(JobRequest.Builder request) {
+      if (undecided) {
+        long flags = request.build().bitFlags() & ~RequestFlag.KILL_INVALID_DEPENDENCY.bit();
+        request.bitFlags(flags | RequestFlag.KEEP_INVALID_DEPENDENCY.bit());
+      }
+      return request.dependency(remaining);
     }
 
     /** True if it expands another, and need not wait for that any more. */
@@ -91,15 +111,19 @@ public final class Dependencies {
       SortedTable<JobId, Job> jobs,
       ArrayIndex arrays,
       JobsByName named,
-      Format format,
+      ClusterFacts facts,
       Release release) {
     public static Known of(ClusterState state) {
       return new Known(
           state.jobs(),
           state.arrays(),
           state.index().named(),
-          state.facts().format(),
+          state.facts(),
           EmulatedRelease.of(state.config()));
+    }
+
+    private Format format() {
+      return facts.format();
     }
 
     /** True if a condition is about a job, or a task of an array, that there is. */
@@ -133,7 +157,8 @@ public final class Dependencies {
       int depth) {}
 
   /** What others are like: one job, or all tasks of an array. */
-  private record Others(boolean pending, boolean completed, boolean good, boolean special) {}
+  private record Others(
+      boolean pending, boolean completed, boolean good, boolean special, boolean guessed) {}
 
   /**
    * Reads an expression that a client gave.
@@ -173,7 +198,8 @@ public final class Dependencies {
       return Parsed.refused(SlurmError.ESLURM_CIRCULAR_DEPENDENCY);
     }
     Parsed judged = judge(known, self, expression, now);
-    return new Parsed(judged.remaining(), judged.never(), null, Expansion.target(expression));
+    return new Parsed(
+        judged.remaining(), judged.never(), judged.undecided(), null, Expansion.target(expression));
   }
 
   /** What a job's own expression comes to now. */
@@ -185,16 +211,21 @@ public final class Dependencies {
   /** The same, where only the conditions about some jobs may have changed. */
   public static Parsed judge(
       Known known, Job job, LongDependency dependency, List<Job> changed, Instant now) {
+    List<Parsed> parts = new ArrayList<>();
     UnaryOperator<String> judge =
-        part -> judge(known, job, DependencyExpression.parse(part), now).remaining();
+        part -> {
+          parts.add(judge(known, job, DependencyExpression.parse(part), now));
+          return parts.getLast().remaining();
+        };
     LongDependency left = dependency;
     for (Job other : changed) {
       left = left.with(other.id(), judge);
       left = JobArrays.isPart(other) ? left.with(other.arrayJobId(), judge) : left;
     }
+    boolean undecided = parts.stream().anyMatch(Parsed::undecided);
     return left.text().isEmpty()
         ? Parsed.NOTHING
-        : new Parsed(left.text(), left.hasFailed(), null, Expansion.NOBODY);
+        : new Parsed(left.text(), left.hasFailed(), undecided, null, Expansion.NOBODY);
   }
 
   /** How a waiting job stands, by what its expression says. */
@@ -228,6 +259,11 @@ public final class Dependencies {
     return false;
   }
 
+  /** True if a condition asks for an outcome that a restore has lost, while that job is known. */
+  public static boolean isUndecided(Known known, Job self, DependencyTerm term, Instant now) {
+    return outcome(known, self, term, now) == TermState.UNKNOWN;
+  }
+
   /** True if a job is cancelled once its dependency can no longer be met. */
   public static boolean killsOnFailure(ClusterConfig config, JobRequest request) {
     return RequestFlag.KILL_INVALID_DEPENDENCY.isIn(request.bitFlags())
@@ -246,16 +282,18 @@ public final class Dependencies {
 
   private static Parsed judge(Known known, Job self, DependencyExpression expression, Instant now) {
     List<DependencyTerm> left = new ArrayList<>();
+    boolean undecided = false;
     for (DependencyTerm term : expression.terms()) {
       TermState outcome = term.failed() ? TermState.FAILED : outcome(known, self, term, now);
+      undecided |= outcome == TermState.UNKNOWN;
       if (outcome != TermState.FULFILLED) {
-        left.add(outcome == TermState.FAILED ? term.asFailed() : term);
+        left.add(outcome == TermState.UNFULFILLED ? term : term.asFailed());
       } else if (expression.any()) {
         return Parsed.NOTHING;
       }
     }
     DependencyExpression rest = new DependencyExpression(left, expression.any());
-    return new Parsed(rest.text(), rest.isHopeless(), null, Expansion.NOBODY);
+    return new Parsed(rest.text(), rest.isHopeless(), undecided, null, Expansion.NOBODY);
   }
 
   /** A dependency on an array's number means all of its tasks. */
@@ -285,7 +323,7 @@ public final class Dependencies {
     }
     Job other = find(known, term);
     if (other == null) {
-      return TermState.FULFILLED;
+      return asksForLostTask(known, term) ? TermState.UNKNOWN : TermState.FULFILLED;
     }
     Others others = others(known, other, term);
     return switch (term.kind()) {
@@ -300,6 +338,17 @@ public final class Dependencies {
     };
   }
 
+  /** A task that has run since the backup is cancelled by hand, and that leaves no record. */
+  private static boolean asksForLostTask(Known known, DependencyTerm term) {
+    boolean asksHow =
+        switch (term.kind()) {
+          case AFTER_OK, AFTER_NOT_OK, AFTER_CORRESPONDING -> true;
+          default -> false;
+        };
+    Job head = asksHow ? first(known, JobId.of(term.jobId())) : null;
+    return head != null && BackedUpRuns.isOfRestoredArray(known.facts(), head);
+  }
+
   private static TermState begun(Others others, Job other, DependencyTerm term, Instant now) {
     Instant start = other.startTime();
     boolean longEnough =
@@ -312,6 +361,9 @@ public final class Dependencies {
     if (!others.completed()) {
       return TermState.UNFULFILLED;
     }
+    if (others.guessed() && !others.good()) {
+      return TermState.UNKNOWN;
+    }
     return others.good() == wanted ? TermState.FULFILLED : TermState.FAILED;
   }
 
@@ -321,10 +373,11 @@ public final class Dependencies {
     boolean isTask = self != null && JobArrays.isTask(self);
     Job like = isTask ? task(known, JobId.of(term.jobId()), self.arrayTaskId()) : null;
     if (like != null) {
-      return ended(one(like), true);
+      return ended(one(known, like), true);
     }
     TermState whole = ended(others, true);
-    return whole == TermState.FAILED && maySplit(known, self, term) ? TermState.UNFULFILLED : whole;
+    boolean fails = whole == TermState.FAILED || whole == TermState.UNKNOWN;
+    return fails && maySplit(known, self, term) ? TermState.UNFULFILLED : whole;
   }
 
   /** True if tasks may yet leave the record, to be judged each by its own counterpart. */
@@ -351,15 +404,18 @@ public final class Dependencies {
 
   private static Others others(Known known, Job other, DependencyTerm term) {
     if (term.arrayTask() != DependencyTerm.WHOLE_ARRAY) {
-      Others one = one(other);
+      Others one = one(known, other);
       return isStillStarting(known, other)
-          ? new Others(true, one.completed(), one.good(), one.special())
+          ? new Others(true, one.completed(), one.good(), one.special(), one.guessed())
           : one;
     }
     // the first record may stand for many tasks, and is not among the counted ones then
     ArrayIndex.Counts all =
         known.arrays().counts(JobId.of(term.jobId())).plus(ArrayIndex.Counts.of(other));
-    return new Others(all.pending() > 0, all.open() == 0, all.notGood() == 0, isSpecial(other));
+    // forgotten tasks leave only their exit codes, which do not tell a guess from a true failure
+    boolean guessed = BackedUpRuns.isOfRestoredArray(known.facts(), other);
+    return new Others(
+        all.pending() > 0, all.open() == 0, all.notGood() == 0, isSpecial(other), guessed);
   }
 
   /** As in slurmctld, this does not hold for a whole array. */
@@ -370,12 +426,13 @@ public final class Dependencies {
         && Behaviour.CONFIGURING_JOBS_HAVE_NOT_BEGUN.in(known.release());
   }
 
-  private static Others one(Job job) {
+  private static Others one(Known known, Job job) {
     return new Others(
         JobLifecycle.isPending(job),
         JobLifecycle.isCompleted(job),
         job.state() == JobState.COMPLETE,
-        isSpecial(job));
+        isSpecial(job),
+        BackedUpRuns.isOutcomeUnknown(known.facts(), job));
   }
 
   private static boolean isSpecial(Job job) {
