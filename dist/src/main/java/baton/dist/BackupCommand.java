@@ -75,7 +75,7 @@ final class BackupCommand implements Callable<Integer> {
       ClusterContents contents = new ClusterContents(controllers::blob);
       BackupFile.write(
           file.toAbsolutePath(),
-          EmulatedRelease.of(state.config()) + ".0",
+          controllers.slurmVersion(EmulatedRelease.of(state.config())),
           out -> StateCodec.write(state, out),
           names,
           id -> counter.count(id, contents));

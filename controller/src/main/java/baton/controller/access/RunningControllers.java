@@ -220,6 +220,16 @@ public final class RunningControllers implements ClusterAccess {
     return Format.of(Long.parseLong(told));
   }
 
+  /**
+   * The full version that the controllers announce, which the state does not hold.
+   *
+   * @param release the cluster's; its first version stands in if they name none of that release
+   */
+  public String slurmVersion(Release release) throws IOException {
+    String told = awaitLeader().getOrDefault(ControlField.SLURM_VERSION, "");
+    return told.startsWith(release + ".") ? told : release + ".0";
+  }
+
   @Override
   public Optional<byte[]> blob(BlobId id) throws IOException {
     byte[] answer =

@@ -50,6 +50,7 @@ import baton.controller.monitoring.ControllerPages;
 import baton.controller.monitoring.MemoryWatch;
 import baton.controller.query.tally.Tallies;
 import baton.controller.replication.Replicator;
+import baton.controller.replication.control.ControlField;
 import baton.controller.replication.group.GroupView;
 import baton.controller.replication.identity.MemberName;
 import baton.controller.replication.membership.ClockWatch;
@@ -595,6 +596,8 @@ public final class Controller implements AutoCloseable {
         state.facts().ownership().name().toLowerCase(Locale.ROOT).replace('_', '-'),
         "release",
         EmulatedRelease.of(state.config()).label(),
+        ControlField.SLURM_VERSION,
+        configuration.slurmVersion(),
         "jobs",
         Integer.toString(state.jobs().size()),
         "owed",
@@ -685,8 +688,8 @@ public final class Controller implements AutoCloseable {
           false,
           List.of(
               configurator.rival().get(),
-              "To take the cluster over, start controllers with --standby and an empty data"
-                  + " directory, then baton takeover.",
+              "If that is slurmctld, start controllers with --standby and an empty data"
+                  + " directory, then run baton takeover.",
               "If that is Baton, restored from a backup, move this data directory away and join"
                   + " it."));
     }

@@ -61,7 +61,7 @@ public final class ForeignControllers {
       Optional<String> rival = inCharge(ownMayAnswer ? strangers(all) : all);
       if (rival.isEmpty() && begins) {
         // a cluster that runs already is safer with this controller than without it
-        rival = at(all, Role.STANDS_BY, "A standby slurmctld for this cluster is running at %s.");
+        rival = at(all, Role.STANDS_BY, "A standby controller for this cluster is running at %s.");
       }
       Optional<String> silent = at(all, Role.SILENT, "An unidentified program is listening at %s.");
       if (rival.isPresent() || silent.isEmpty() || ownMayAnswer) {
@@ -100,7 +100,9 @@ public final class ForeignControllers {
   }
 
   private static Optional<String> inCharge(List<SeenController> all) {
-    return at(all, Role.IN_CHARGE, "slurmctld runs this cluster, and answers at %s.");
+    // Baton answers as slurmctld does, so the answer does not tell which it is
+    return at(
+        all, Role.IN_CHARGE, "slurmctld or another Baton runs this cluster, and answers at %s.");
   }
 
   private static Optional<String> at(List<SeenController> all, Role standing, String sentence) {

@@ -16,11 +16,13 @@ import baton.controller.replication.identity.TlsIdentity;
 import baton.controller.replication.identity.Trust;
 import baton.controller.replication.peer.PeerNetwork;
 import baton.controller.replication.peer.SharedSeal;
+import baton.protocol.type.Release;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A move begins though the first controller of the list is of no use at that moment. */
 final class StartingControllerTest {
@@ -118,6 +122,18 @@ final class StartingControllerTest {
     AtomicInteger asked = new AtomicInteger();
     assertMoveBegins(
         controller(() -> asked.getAndIncrement() < 3 ? early : LED, AdministratorWire.done()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11.5, 24.11.5", "26.05.1, 24.11.0", ", 24.11.0"})
+  void aBackupGetsTheFullVersionIfItIsOfTheClustersRelease(String told, String expected)
+      throws Exception {
+    Map<String, String> status = new HashMap<>(LED);
+    status.compute(ControlField.SLURM_VERSION, (_, _) -> told);
+    List<String> addresses = List.of(controller(() -> status, AdministratorWire.done()));
+    try (RunningControllers group = RunningControllers.open(addresses, seal, () -> {})) {
+      assertEquals(expected, group.slurmVersion(Release.V24_11));
+    }
   }
 
   @Test

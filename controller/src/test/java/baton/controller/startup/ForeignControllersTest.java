@@ -26,7 +26,7 @@ final class ForeignControllersTest {
       new SeenController("ctl:6817", Role.SILENT, 0, () -> true);
 
   private static final Optional<String> RUNS =
-      Optional.of("slurmctld runs this cluster, and answers at ctl:6817.");
+      Optional.of("slurmctld or another Baton runs this cluster, and answers at ctl:6817.");
 
   private ClusterState state = started();
 
@@ -60,7 +60,7 @@ final class ForeignControllersTest {
   void othersOfTheGroupAreNoRivalsButAStrangerWithTheSameSecondIs() throws InterruptedException {
     assertEquals(Optional.empty(), beforeStart(true, PEER));
     assertEquals(
-        Optional.of("slurmctld runs this cluster, and answers at ctl2:6817."),
+        Optional.of("slurmctld or another Baton runs this cluster, and answers at ctl2:6817."),
         beforeStart(false, PEER));
   }
 
@@ -88,7 +88,7 @@ final class ForeignControllersTest {
     assertEquals(Optional.empty(), beforeStart(false, STANDBY));
     state = ClusterState.empty();
     assertEquals(
-        Optional.of("A standby slurmctld for this cluster is running at ctl2:6817."),
+        Optional.of("A standby controller for this cluster is running at ctl2:6817."),
         beforeStart(true, STANDBY));
   }
 

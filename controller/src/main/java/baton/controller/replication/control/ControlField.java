@@ -89,6 +89,9 @@ public final class ControlField {
    */
   public static final String FORMAT = "format";
 
+  /** In a status: the version that the member announces, as 24.11.5; older ones say nothing. */
+  public static final String SLURM_VERSION = "slurm-version";
+
   /**
    * In the answer to a probe: the voters that the member has noted; earlier versions say nothing.
    */

@@ -22,11 +22,22 @@ public final class UnknownWork {
 
   /** Why such a node is drained, for people. */
   public static String reason(ClusterFacts facts, JobId id) {
+    if (wasRestoredLast(facts)) {
+      // the backup may have the job as pending, as a task of an array, or on other nodes
+      return RUNS + id + ", which has started here since the backup";
+    }
+    // formats before 5 store no time of the restore, and keep their text
     return RUNS
         + id
         + (facts.unsavedAt() == null
             ? ", which is not in the restored backup"
             : ", which slurmctld had not saved when it died");
+  }
+
+  /** Whether the cluster was restored, and has not been taken from a dead slurmctld since. */
+  public static boolean wasRestoredLast(ClusterFacts facts) {
+    return facts.restoredAt() != null
+        && (facts.unsavedAt() == null || facts.restoredAt().isAfter(facts.unsavedAt()));
   }
 
   /**

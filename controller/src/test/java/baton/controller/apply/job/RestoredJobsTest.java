@@ -227,7 +227,17 @@ final class RestoredJobsTest {
     cluster.register(N1, script(waited), script(JobId.of(waited.value() + 1)));
     assertFalse(owesAnAbort());
     assertTrue(NodeLifecycle.has(node(), NodeFlag.DRAIN));
-    assertEquals("runs job " + waited + ", which is not in the restored backup", node().reason());
+    assertEquals(
+        "runs job " + waited + ", which has started here since the backup", node().reason());
+  }
+
+  @Test
+  void theReasonNamesTheRestoreAfterAnEarlierCrashOfSlurmctld() {
+    cluster.show(state -> state.with(state.facts().toBuilder().unsavedAt(cluster.now()).build()));
+    cluster.pass(100);
+    restore();
+    cluster.register(N1, script(JobId.of(7)));
+    assertEquals("runs job 7, which has started here since the backup", node().reason());
   }
 
   @Test
@@ -330,7 +340,8 @@ final class RestoredJobsTest {
     assertFalse(owesAnAbort());
     assertTrue(UnknownWork.isOn(node()));
     assertEquals(
-        "runs job 7, which is not in the restored backup; before that: bad disk", node().reason());
+        "runs job 7, which has started here since the backup; before that: bad disk",
+        node().reason());
   }
 
   /** Without accounting, 24.11 keeps the reason of a resumed node. */
@@ -347,7 +358,7 @@ final class RestoredJobsTest {
             .state(NodeFlag.RESUME.bit())
             .build());
     cluster.register(N1, script(JobId.of(8)));
-    assertEquals("runs job 8, which is not in the restored backup", node().reason());
+    assertEquals("runs job 8, which has started here since the backup", node().reason());
   }
 
   @Test

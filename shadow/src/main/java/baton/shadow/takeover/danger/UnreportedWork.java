@@ -172,11 +172,7 @@ public final class UnreportedWork {
 
   /** A node may have registered between the two events. */
   private static String lastLoss(ClusterFacts facts) {
-    Instant died = facts.unsavedAt();
-    Instant restored = facts.restoredAt();
-    return died == null || (restored != null && restored.isAfter(died))
-        ? "the restore"
-        : "slurmctld died";
+    return UnknownWork.wasRestoredLast(facts) ? "the restore" : "slurmctld died";
   }
 
   private static boolean isUnheard(ClusterState state, Node node) {
