@@ -59,6 +59,14 @@ public interface ClusterLog {
    */
   CompletionStage<Boolean> hasEnded(ControllerProcess process);
 
+  /**
+   * Counts the connections from other controllers that have ended. It grows at once when one
+   * crashes, and within a minute when its host goes silent. It may also grow without either.
+   */
+  default long lostConnections() {
+    return 0;
+  }
+
   /** The content of a blob that the state names; empty when this replica does not have it. */
   Optional<byte[]> blob(BlobId id) throws IOException;
 }

@@ -88,6 +88,11 @@ public final class ReplicatorLog implements ClusterLog {
   }
 
   @Override
+  public long lostConnections() {
+    return replicator.lostConnections();
+  }
+
+  @Override
   public Optional<byte[]> blob(BlobId id) throws IOException {
     return replicator.blob(id);
   }

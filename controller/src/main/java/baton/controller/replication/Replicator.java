@@ -456,6 +456,11 @@ public final class Replicator<S, R, D> implements AutoCloseable {
         : settings.network().hasEnded(other);
   }
 
+  /** Counts the connections from other members that have ended. */
+  public long lostConnections() {
+    return settings.network().lostConnections();
+  }
+
   /** Returns who belongs to the group, and the means to change it. */
   public GroupControl group() {
     return control;

@@ -51,6 +51,7 @@ public final class LocalLog implements ClusterLog {
   private long starts = 1;
   private ControllerProcess self = ControllerProcess.of("alone", starts);
   private long index;
+  private long lostConnections;
 
   public LocalLog(TimeSource time) {
     this.time = time;
@@ -194,6 +195,16 @@ public final class LocalLog implements ClusterLog {
   @Override
   public CompletionStage<Boolean> hasEnded(ControllerProcess process) {
     return CompletableFuture.completedStage(ended.test(process));
+  }
+
+  /** Another controller dies, and this one goes on leading. */
+  public void loseFollower() {
+    lostConnections++;
+  }
+
+  @Override
+  public long lostConnections() {
+    return lostConnections;
   }
 
   @Override

@@ -62,6 +62,11 @@ abstract class WrappedLog implements ClusterLog {
   }
 
   @Override
+  public long lostConnections() {
+    return log.lostConnections();
+  }
+
+  @Override
   public Optional<byte[]> blob(BlobId id) throws IOException {
     return log.blob(id);
   }

@@ -4,6 +4,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.ClientsGone;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
+import baton.controller.journal.LostControllers;
 import baton.controller.journal.Submitter;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -31,10 +32,11 @@ import java.util.TreeMap;
  * back. Such an allocation is of no use to anybody and would hold its nodes until its time limit.
  *
  * <p>A new leader pings the clients of all allocations that it finds, also of those that wait for
- * their start, once they have it. One is taken for gone only if its port is closed for longer than
- * a client tries to reach a controller, no step of the job is there, and others on the same host
- * were reached (else it may be a firewall that refuses); and never where the user asked for an
- * allocation without a client (salloc --no-shell). For the thread of the client watch alone.
+ * their start, once they have it. So does a leader that has lost a follower. One is taken for gone
+ * only if its port is closed for longer than a client tries to reach a controller, no step of the
+ * job is there, and others on the same host were reached (else it may be a firewall that refuses);
+ * and never where the user asked for an allocation without a client (salloc --no-shell). For the
+ * thread of the client watch alone.
  */
 final class LostClients {
   private static final int MAX_UNDER_WAY = 256;
@@ -55,6 +57,7 @@ final class LostClients {
   private final TimeSource time;
   private final Submitter submitter;
   private final Quarantine quarantine;
+  private final LostControllers lostControllers;
   private final Map<JobId, Suspect> suspects = new TreeMap<>();
   private final Set<String> reached = new HashSet<>();
   private int rounds;
@@ -72,11 +75,18 @@ final class LostClients {
     this.time = time;
     this.submitter = submitter;
     this.quarantine = quarantine;
+    this.lostControllers = new LostControllers(log);
   }
 
   /** This controller leads from now on. */
   void begin() {
     suspects.clear();
+    lostControllers.forget();
+    suspectAll();
+  }
+
+  private void suspectAll() {
+    // a firewall may have come since the last search
     reached.clear();
     rounds = 0;
     roundNanos = time.monotonicNanos();
@@ -86,7 +96,7 @@ final class LostClients {
         Job::id,
         job -> {
           if (isAllocation(job)) {
-            suspects.put(job.id(), new Suspect());
+            suspects.computeIfAbsent(job.id(), _ -> new Suspect());
           }
         });
   }
@@ -117,6 +127,10 @@ final class LostClients {
   }
 
   int work() {
+    // until then, a client that was cut off may still wait for its answer and take a ping
+    if (lostControllers.isSearchDue(time.monotonicNanos(), patience(log.state()))) {
+      suspectAll();
+    }
     long now = time.monotonicNanos();
     if (suspects.isEmpty() || now - roundNanos < 0) {
       return 0;
@@ -195,10 +209,13 @@ final class LostClients {
     }
   }
 
+  /** What a client tries to reach a controller for, and a round. */
+  private static Duration patience(ClusterState state) {
+    return Duration.ofSeconds(state.config().messageTimeoutSeconds()).plusNanos(ROUND_NANOS);
+  }
+
   private void report(ClusterState state, long now) {
-    // what a client tries to reach a controller for, and a round
-    long patience =
-        Duration.ofSeconds(state.config().messageTimeoutSeconds()).toNanos() + ROUND_NANOS;
+    long patience = patience(state).toNanos();
     List<JobId> gone = new ArrayList<>();
     suspects.forEach((id, suspect) -> {
       Job job = state.jobs().get(id).orElse(null);

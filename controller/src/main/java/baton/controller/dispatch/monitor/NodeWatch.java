@@ -14,6 +14,7 @@ import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
+import baton.controller.journal.LostControllers;
 import baton.controller.journal.Submitter;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -76,6 +77,9 @@ public final class NodeWatch implements Worker {
 
   private static final Duration POSTPONED_BY = Duration.ofSeconds(2);
 
+  /** Twice the time in which the connection of a silent controller ends. */
+  private static final Duration LOSS_NOTICED_WITHIN = Duration.ofMinutes(2);
+
   /** On a node where scripts start all the time, none is the last. */
   private static final int MOST_POSTPONED = 5;
 
@@ -106,6 +110,7 @@ public final class NodeWatch implements Worker {
   private final Quarantine quarantine;
   private final Submitter submitter;
   private final BlockingSteps blockingSteps;
+  private final LostControllers lostControllers;
   private final Map<NodeName, Sight> sights = new HashMap<>();
   private final Set<NodeName> asked = ConcurrentHashMap.newKeySet();
   private final Map<NodeName, Long> later = new ConcurrentHashMap<>();
@@ -145,6 +150,7 @@ public final class NodeWatch implements Worker {
     this.time = time;
     this.wakeSignal = wakeSignal;
     this.submitter = new Submitter(log, wakeSignal);
+    this.lostControllers = new LostControllers(log);
     this.blockingSteps = new BlockingSteps(quarantine, asked::add, time.monotonicNanos());
     this.roundNanos = time.monotonicNanos();
     this.healthNanos = time.monotonicNanos();
@@ -179,6 +185,7 @@ public final class NodeWatch implements Worker {
       isFirstRound = leading;
       if (leading) {
         targets.askAgain();
+        lostControllers.forget();
         lookForWork();
       }
     }
@@ -223,9 +230,7 @@ public final class NodeWatch implements Worker {
    */
   private void lookForWork() {
     ClusterState state = log.state();
-    ClusterConfig config = state.config();
-    int grace = config.batchStartTimeoutSeconds() + Math.min(10, config.messageTimeoutSeconds());
-    Duration wait = Duration.ofSeconds(grace + 1L);
+    Duration wait = timeToStart(state.config());
     quarantine.each(
         "looking for step",
         state.steps().values(),
@@ -238,6 +243,30 @@ public final class NodeWatch implements Worker {
         job -> {
           if (job.unseen() && job.batchHost() != null) {
             askLater(job.batchHost(), wait);
+          }
+        });
+  }
+
+  /** After so long, a node's registration that lacks a step or a script counts. */
+  private static Duration timeToStart(ClusterConfig config) {
+    int grace = config.batchStartTimeoutSeconds() + Math.min(10, config.messageTimeoutSeconds());
+    return Duration.ofSeconds(grace + 1L);
+  }
+
+  /** A follower may have died with the answer to an srun. Older steps cost no registration. */
+  private void lookForStepsOfLostControllers(ClusterState state, long now) {
+    Duration wait = timeToStart(state.config());
+    if (!lostControllers.isSearchDue(now, wait)) {
+      return;
+    }
+    Instant oldest = log.now().minus(wait.multipliedBy(2)).minus(LOSS_NOTICED_WITHIN);
+    quarantine.each(
+        "looking for step",
+        state.steps().values(),
+        StepKey::of,
+        step -> {
+          if (step.lastActive() != null && step.lastActive().isAfter(oldest)) {
+            step.shares().forEach(share -> asked.add(share.node()));
           }
         });
   }
@@ -268,6 +297,7 @@ public final class NodeWatch implements Worker {
     ClusterState state = log.state();
     takeUpLater(now);
     blockingSteps.look(state, now);
+    lookForStepsOfLostControllers(state, now);
     checkHealth(state, now);
     Set<NodeName> wanted = new HashSet<>(asked);
     asked.removeAll(wanted);

@@ -40,6 +40,11 @@ public interface GroupNetwork {
     return CompletableFuture.completedStage(false);
   }
 
+  /** Counts the connections from other members that have ended. */
+  default long lostConnections() {
+    return 0;
+  }
+
   /** Tells whether all members are in this process. */
   default boolean isLocal() {
     return false;

@@ -242,6 +242,11 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
             refused -> refused ? CompletableFuture.completedFuture(true) : isFollowed(other));
   }
 
+  @Override
+  public long lostConnections() {
+    return requests.lostConnections();
+  }
+
   private CompletableFuture<Boolean> isFollowed(ControllerProcess other) {
     byte[] question =
         new ControlMessage(Map.of(ControlField.OPERATION, ControlField.PROBE), "").encode();

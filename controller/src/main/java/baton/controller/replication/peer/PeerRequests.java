@@ -16,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,6 +58,7 @@ public final class PeerRequests implements AutoCloseable {
   private volatile Consumer<String> connectionClosed = member -> {};
   private volatile KnownCommit known = KnownCommit.NOTHING;
   private final Map<String, String> objections = new ConcurrentHashMap<>();
+  private final AtomicLong lostConnections = new AtomicLong();
   private volatile long leaderHeardNanos;
 
   PeerRequests(ControlEndpoint control, int longestFrame) {
@@ -153,7 +155,12 @@ public final class PeerRequests implements AutoCloseable {
 
   /** A member's connection is closed. */
   void closed(String member) {
+    lostConnections.incrementAndGet();
     connectionClosed.accept(member);
+  }
+
+  long lostConnections() {
+    return lostConnections.get();
   }
 
   int longestFrame() {

@@ -68,6 +68,32 @@ class LostClientsTest {
   }
 
   @Test
+  void aLeaderLooksAgainWhenItHasLostAFollower() {
+    ClientWatch watch = new ClientWatch(log, clients, time, new WakeSignal(), quarantine);
+    pass(watch, 1, Set.of());
+    JobId gone = allocate("srun hostname");
+    final JobId there = allocate("salloc");
+    pass(watch, 60, Set.of(port));
+    assertEquals(JobState.RUNNING, state(gone));
+    for (int loss = 0; loss < 12; loss++) {
+      log.loseFollower();
+      pass(watch, 5, Set.of(port));
+    }
+    assertEquals(JobState.COMPLETE, state(gone));
+    assertEquals(JobState.RUNNING, state(there));
+  }
+
+  @Test
+  void aHostThatAnsweredAnEarlierSearchMayBeBehindAFirewallNow() {
+    JobId job = allocate("salloc");
+    ClientWatch watch = new ClientWatch(log, clients, time, new WakeSignal(), quarantine);
+    pass(watch, 60, Set.of(port));
+    log.loseFollower();
+    pass(watch, 120, Set.of());
+    assertEquals(JobState.RUNNING, state(job));
+  }
+
+  @Test
   void aRefusalIsNotBelievedWhereNobodyWasReached() {
     JobId job = allocate("srun hostname");
     lead(Set.of());

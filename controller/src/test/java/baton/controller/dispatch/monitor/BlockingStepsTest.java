@@ -128,6 +128,31 @@ final class BlockingStepsTest {
   }
 
   @Test
+  void theNodesOfANewStepAreAskedOnceAfterAFollowerIsLost() {
+    log.loseFollower();
+    assertEquals(List.of(), askedWithin(20));
+    assertEquals(List.of("n1", "n2", "n3"), askedWithin(5));
+    assertEquals(List.of(), askedWithin(300));
+  }
+
+  @Test
+  void aFollowerThatKeepsFailingDoesNotPostponeTheSearch() {
+    int asked = 0;
+    for (int loss = 0; loss < 10; loss++) {
+      log.loseFollower();
+      asked += askedWithin(5).size();
+    }
+    assertEquals(2 * NODES, asked);
+  }
+
+  @Test
+  void aLostFollowerCostsNoRegistrationForAnOldStep() {
+    assertEquals(List.of(), askedWithin(300));
+    log.loseFollower();
+    assertEquals(List.of(), askedWithin(300));
+  }
+
+  @Test
   void nobodyIsAskedWhileStepsComeAndGo() {
     for (int step = 0; step < 10; step++) {
       srun();

@@ -125,6 +125,20 @@ final class PeerNetworkTest {
   }
 
   @Test
+  void theEndOfAMembersConnectionIsCounted() throws Exception {
+    PeerNetwork b = client(RelayedPeers.identity(a, "b", Instant.now()));
+    ask(b, "a");
+    long before = server.lostConnections();
+    networks.remove(b);
+    b.close();
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (server.lostConnections() == before && System.nanoTime() - end < 0) {
+      Thread.sleep(10);
+    }
+    assertTrue(server.lostConnections() > before);
+  }
+
+  @Test
   void whatAMemberAsksIsAnsweredUnderItsName() throws Exception {
     PeerNetwork b = client(RelayedPeers.identity(a, "b", Instant.now()));
     ExecutionException early =
