@@ -20,6 +20,7 @@ import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.type.JobId;
@@ -27,6 +28,7 @@ import baton.protocol.type.NoVal;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Jobs of a state that comes from a backup. What waited then may have run since, and what ran may
@@ -58,6 +60,7 @@ public final class RestoredJobs {
     if (sparesMore) {
       change.put(change.facts().toBuilder().restoredAt(change.now()));
       UsageCount.skipUntilNow(change);
+      markArrays(change);
       requeueUnlaunched(change);
       dropOldOrders(change);
     }
@@ -83,6 +86,21 @@ public final class RestoredJobs {
       change.put(Machines.NONE);
     }
     return Reply.ACCEPTED;
+  }
+
+  /**
+   * Ids and submit times would not identify them later: ids wrap, and a requeue renews the time.
+   */
+  private static void markArrays(Change change) {
+    List<Job> records = change.jobs().values().stream().filter(JobArrays::isPart).toList();
+    Set<JobId> unfinished =
+        records.stream()
+            .filter(job -> !JobLifecycle.isFinished(job))
+            .map(Job::arrayJobId)
+            .collect(Collectors.toSet());
+    records.stream()
+        .filter(job -> unfinished.contains(job.arrayJobId()))
+        .forEach(job -> change.put(job.toBuilder().arrayRestored(true)));
   }
 
   /**

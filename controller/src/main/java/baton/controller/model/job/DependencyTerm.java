@@ -46,6 +46,11 @@ public record DependencyTerm(Kind kind, long jobId, long arrayTask, long minutes
     }
   }
 
+  /** Whether it matters how the other job ends, and not only that it does. */
+  public boolean asksForOutcome() {
+    return kind == Kind.AFTER_OK || kind == Kind.AFTER_NOT_OK || kind == Kind.AFTER_CORRESPONDING;
+  }
+
   /** This condition, known to be hopeless. */
   public DependencyTerm asFailed() {
     return new DependencyTerm(kind, jobId, arrayTask, minutes, true);

@@ -41,14 +41,6 @@ public final class BackedUpRuns {
     return !isReported && (job.restored() || isInDoubt(facts, job));
   }
 
-  /** Whether an array is from the backup. The id alone does not tell, because ids wrap. */
-  static boolean isOfRestoredArray(ClusterFacts facts, Job head) {
-    return facts.restoredAt() != null
-        && head.arrayJobId().value() <= facts.lastIdInDoubt()
-        // a requeue renews the submit time
-        && (head.restartCount() > 0 || !head.submitTime().isAfter(facts.restoredAt()));
-  }
-
   /** Whether it waited when the backup was made, and nobody has released it since. */
   public static boolean isInDoubt(ClusterFacts facts, Job job) {
     return facts.restoredAt() != null && IN_DOUBT.equals(job.stateDescription());

@@ -264,6 +264,25 @@ public final class Dependencies {
     return outcome(known, self, term, now) == TermState.UNKNOWN;
   }
 
+  /** True if an open condition asks for an outcome that a restore has lost, or may have lost. */
+  public static boolean awaitsLostOutcome(Known known, Job job) {
+    return DependencyExpression.of(job.request().dependency()).terms().stream()
+        .anyMatch(term -> !term.failed() && term.asksForOutcome() && mayBeLost(known, term));
+  }
+
+  private static boolean mayBeLost(Known known, DependencyTerm term) {
+    Job other = find(known, term);
+    if (other == null) {
+      return asksForLostTask(known, term);
+    }
+    boolean arrayHasFailed =
+        term.arrayTask() == DependencyTerm.WHOLE_ARRAY
+            && other.arrayRestored()
+            && (other.arrayHighestExit() != 0
+                || known.arrays().counts(other.arrayJobId()).failed() > 0);
+    return arrayHasFailed || BackedUpRuns.isOutcomeUnknown(known.facts(), other);
+  }
+
   /** True if a job is cancelled once its dependency can no longer be met. */
   public static boolean killsOnFailure(ClusterConfig config, JobRequest request) {
     return RequestFlag.KILL_INVALID_DEPENDENCY.isIn(request.bitFlags())
@@ -340,13 +359,8 @@ public final class Dependencies {
 
   /** A task that has run since the backup is cancelled by hand, and that leaves no record. */
   private static boolean asksForLostTask(Known known, DependencyTerm term) {
-    boolean asksHow =
-        switch (term.kind()) {
-          case AFTER_OK, AFTER_NOT_OK, AFTER_CORRESPONDING -> true;
-          default -> false;
-        };
-    Job head = asksHow ? first(known, JobId.of(term.jobId())) : null;
-    return head != null && BackedUpRuns.isOfRestoredArray(known.facts(), head);
+    Job head = term.asksForOutcome() ? first(known, JobId.of(term.jobId())) : null;
+    return head != null && head.arrayRestored() && head.arrayHighestExit() != 0;
   }
 
   private static TermState begun(Others others, Job other, DependencyTerm term, Instant now) {
@@ -413,7 +427,7 @@ public final class Dependencies {
     ArrayIndex.Counts all =
         known.arrays().counts(JobId.of(term.jobId())).plus(ArrayIndex.Counts.of(other));
     // forgotten tasks leave only their exit codes, which do not tell a guess from a true failure
-    boolean guessed = BackedUpRuns.isOfRestoredArray(known.facts(), other);
+    boolean guessed = other.arrayRestored();
     return new Others(
         all.pending() > 0, all.open() == 0, all.notGood() == 0, isSpecial(other), guessed);
   }

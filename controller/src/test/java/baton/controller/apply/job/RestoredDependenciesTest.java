@@ -18,6 +18,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.job.Dependencies;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.stream.Stream;
@@ -169,6 +170,61 @@ final class RestoredDependenciesTest {
     JobId second = after("afternotok:" + array);
     cancel(array, null);
     assertNull(cluster.job(second).request().dependency());
+  }
+
+  @Test
+  void theFailureOfANewArrayCountsEvenIfItsIdIsInDoubt() {
+    restore();
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0"));
+    JobId second = after("afternotok:" + array);
+    // as after a wrap of ids, or a takeover from a dead slurmctld
+    cluster.show(
+        state -> state.with(state.facts().toBuilder().lastIdInDoubt(second.value()).build()));
+    cancel(array, null);
+    assertNull(cluster.job(second).request().dependency());
+  }
+
+  @Test
+  void theFailureOfAnArrayThatEndedBeforeTheBackupCounts() {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-1"));
+    cancel(array, null);
+    restore();
+    assertNull(cluster.job(after("afternotok:" + array)).request().dependency());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"afterok:%s", "afternotok:%s"})
+  void aHandbackLearnsOfAnOpenConditionOnAnArrayWithACancelledTask(String dependency) {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-2"));
+    JobId second = after(dependency.formatted(array));
+    restore();
+    assertTrue(awaitsLostOutcome(second));
+    cancel(array, "0");
+    release(array);
+    assertTrue(awaitsLostOutcome(second));
+  }
+
+  @Test
+  void theSameForThatTask() {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-2"));
+    JobId second = after("afterok:" + array + "_0");
+    restore();
+    cancel(array, "0");
+    assertTrue(awaitsLostOutcome(second));
+  }
+
+  @Test
+  void aReleasedArrayHasLostNoOutcome() {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-2"));
+    JobId second = after("afterok:" + array);
+    restore();
+    release(array);
+    cluster.schedule();
+    assertFalse(awaitsLostOutcome(second));
+  }
+
+  private boolean awaitsLostOutcome(JobId id) {
+    return Dependencies.awaitsLostOutcome(Dependencies.Known.of(cluster.state()), cluster.job(id));
   }
 
   @Test
