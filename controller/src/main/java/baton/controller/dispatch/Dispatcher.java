@@ -211,6 +211,7 @@ public final class Dispatcher implements Worker, StateFollower<ClusterState, Del
     for (EffectId id : toSee) {
       Effect effect = state.effects().get(id).orElse(null);
       if (effect == null) {
+        launches.jobOf(id).ifPresent(job -> effects.launchSettled(state, job, now));
         forget(id);
         guard.settled(id);
       } else if (!guard.isAside(id)) {

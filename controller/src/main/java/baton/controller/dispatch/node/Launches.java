@@ -21,6 +21,7 @@ import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
+import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -139,6 +140,11 @@ public final class Launches {
     if (launch != null) {
       timers.remove(launch);
     }
+  }
+
+  /** Empty unless the effect is a launch that this leader works on. */
+  public Optional<JobId> jobOf(EffectId id) {
+    return Optional.ofNullable(launches.get(id)).map(launch -> launch.jobId);
   }
 
   public Set<EffectId> known() {

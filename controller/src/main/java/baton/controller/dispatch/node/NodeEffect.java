@@ -45,6 +45,9 @@ final class NodeEffect {
   final Map<NodeName, Share> shares = new HashMap<>();
   long dueNanos;
 
+  /** Whether it was last put off because its job's launch had no answer. */
+  boolean awaitsLaunch;
+
   NodeEffect(EffectId id) {
     this.id = id;
   }

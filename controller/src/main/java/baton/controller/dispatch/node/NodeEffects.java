@@ -25,6 +25,7 @@ import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
+import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -140,6 +141,17 @@ public final class NodeEffects {
     }
   }
 
+  /** The job's launch is settled, so what has waited for it is looked at now. */
+  public void launchSettled(ClusterState state, JobId jobId, long now) {
+    for (Effect effect : state.effectsOf(jobId)) {
+      NodeEffect debt = effects.get(effect.id());
+      if (debt != null && debt.awaitsLaunch) {
+        debt.shares.values().forEach(share -> share.dueNanos = now);
+        schedule(debt);
+      }
+    }
+  }
+
   /** It is settled. */
   public void forget(EffectId id) {
     NodeEffect debt = effects.remove(id);
@@ -192,7 +204,9 @@ public final class NodeEffects {
       due.forEach(node -> answered(debt, node, 0));
       return;
     }
-    if (NodeOrders.isEarly(effect, job)) {
+    boolean hasAwaitedLaunch = debt.awaitsLaunch;
+    debt.awaitsLaunch = NodeOrders.isEarly(effect, job);
+    if (debt.awaitsLaunch || (hasAwaitedLaunch && NodeOrders.needsStartedScript(effect))) {
       due.forEach(node -> debt.shares.get(node).dueNanos = now + AGAIN_NANOS);
       return;
     }

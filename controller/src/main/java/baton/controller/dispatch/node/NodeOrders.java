@@ -107,6 +107,15 @@ final class NodeOrders {
   }
 
   /**
+   * True for an order that must not follow the launch at once. slurmd accepts a launch before it
+   * starts the script, and keeps only a suspension until then. It drops the other orders, and
+   * deletes the script if one meets a slurmstepd that does not listen yet.
+   */
+  static boolean needsStartedScript(Effect effect) {
+    return effect.kind() != EffectKind.SUSPEND_JOB;
+  }
+
+  /**
    * Whether it is the prolog of a restarted job, and must not go long before its script, which
    * waits for its node's word. slurmd skips the prolog while it remembers the earlier run. If it
    * forgot that run before the script came, it would wait for a prolog, fail, and have the node

@@ -8,6 +8,7 @@ import baton.controller.command.Configure;
 import baton.controller.command.JobChanges;
 import baton.controller.command.NotifyJob;
 import baton.controller.command.SignalJob;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateJob;
 import baton.controller.dispatch.DispatcherScene;
@@ -20,6 +21,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.SendFailure.Reason;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +75,44 @@ final class NodeEffectsTest extends DispatcherScene {
     channel.last(MessageType.REQUEST_SIGNAL_TASKS).answer(0);
     work();
     assertTrue(log.state().effects().isEmpty());
+  }
+
+  @Test
+  void aSuspensionFollowsTheLaunchAtOnce() {
+    JobId id = startJob();
+    work();
+    log.apply(SuspendJob.builder().time(time.now()).caller(ROOT).jobId(id).build());
+    work();
+    assertEquals(0, channel.all(MessageType.REQUEST_SUSPEND_INT).size());
+
+    launches().get(0).answer(0);
+    work();
+
+    assertEquals(1, channel.all(MessageType.REQUEST_SUSPEND_INT).size());
+  }
+
+  /** slurmd drops both while it has accepted the launch and has no slurmstepd yet. */
+  @Test
+  void aSignalAndANoticeLeaveTheScriptTimeToStart() {
+    JobId id = startJob();
+    work();
+    log.apply(
+        SignalJob.builder().time(time.now()).caller(ALICE).jobId(id).signal(10).flags(1).build());
+    log.apply(NotifyJob.builder().time(time.now()).caller(ALICE).jobId(id).text("soon").build());
+    work();
+    time.pass(Duration.ofMillis(499));
+    launches().get(0).answer(0);
+    work();
+
+    time.pass(Duration.ofMillis(499));
+    work();
+    assertEquals(0, channel.all(MessageType.REQUEST_SIGNAL_TASKS).size());
+    assertEquals(0, channel.all(MessageType.REQUEST_JOB_NOTIFY).size());
+
+    time.pass(Duration.ofMillis(1));
+    work();
+    assertEquals(1, channel.all(MessageType.REQUEST_SIGNAL_TASKS).size());
+    assertEquals(1, channel.all(MessageType.REQUEST_JOB_NOTIFY).size());
   }
 
   @Test
