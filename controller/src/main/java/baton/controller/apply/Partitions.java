@@ -16,13 +16,13 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PreemptFlag;
-import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobDefaults;
 import baton.controller.rules.node.NodeSets;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.rules.priority.BillingWeights;
+import baton.controller.rules.tres.QosTresLimit;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
@@ -239,11 +239,7 @@ final class Partitions {
   private static boolean isRelativeElsewhere(Change change, PartitionChanges wanted) {
     return wanted.qos() != null
         && change.follows(ClusterRule.RELATIVE_QOS_SERVE_ONE_PARTITION)
-        && change
-            .accounting()
-            .qos(wanted.qos())
-            .filter(qos -> QosFlag.RELATIVE.isIn(qos.flags()))
-            .isPresent()
+        && change.accounting().qos(wanted.qos()).filter(QosTresLimit::hasRelativeFlag).isPresent()
         && change.partitions().values().stream()
             .anyMatch(one ->
                 !one.name().equals(wanted.name()) && wanted.qos().equalsIgnoreCase(one.qos()));

@@ -16,6 +16,7 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.limit.QosOrder;
+import baton.controller.rules.tres.QosTresLimit;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -174,7 +175,7 @@ public record JobAssociation(
     if (QosFlag.REQUIRES_RESERVATION.isIn(qos.flags()) && !reserved) {
       return true;
     }
-    return QosFlag.RELATIVE.isIn(qos.flags())
+    return QosTresLimit.hasRelativeFlag(qos)
         && change.partitions().values().stream()
             .anyMatch(one -> QosOrder.isOf(change.state(), one, qos));
   }

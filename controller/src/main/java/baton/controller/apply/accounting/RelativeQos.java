@@ -4,7 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.model.Accounting;
 import baton.controller.model.Format;
 import baton.controller.model.Qos;
-import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.tres.QosTresLimit;
 import java.util.Objects;
@@ -29,7 +28,7 @@ public final class RelativeQos {
     if (known == null || !change.facts().format().atLeast(Format.V5)) {
       return reported;
     }
-    boolean relative = hasFlag(reported);
+    boolean relative = QosTresLimit.hasRelativeFlag(reported);
     int lagging = 0;
     for (QosTresLimit limit : QosTresLimit.ALL) {
       boolean isPercentage =
@@ -67,7 +66,7 @@ public final class RelativeQos {
 
   /** Dynamic nodes were created or deleted. */
   public static void nodesChanged(Change change) {
-    catchUp(change, RelativeQos::hasFlag);
+    catchUp(change, QosTresLimit::hasRelativeFlag);
   }
 
   /**
@@ -76,11 +75,7 @@ public final class RelativeQos {
    * @param name of that QOS; null for none
    */
   public static void partitionChanged(Change change, String name) {
-    catchUp(change, qos -> hasFlag(qos) && qos.name().equalsIgnoreCase(name));
-  }
-
-  private static boolean hasFlag(Qos qos) {
-    return QosFlag.RELATIVE.isIn(qos.flags());
+    catchUp(change, qos -> QosTresLimit.hasRelativeFlag(qos) && qos.name().equalsIgnoreCase(name));
   }
 
   private static void catchUp(Change change, Predicate<Qos> isDue) {

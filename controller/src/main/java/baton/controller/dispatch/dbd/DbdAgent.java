@@ -80,6 +80,7 @@ public final class DbdAgent implements Worker {
   private List<String> address;
   private ClusterConfig readWith;
   private long readAfterConfigure;
+  private long readAfterConfigureNanos;
   private boolean checksTres;
   private List<TresRecord> addedTres = List.of();
   private long addedNanos;
@@ -289,8 +290,14 @@ public final class DbdAgent implements Worker {
     }
     readWith = config;
     long configure = log.state().facts().configureAwaitingQos();
-    if (configure != 0 && configure != readAfterConfigure) {
-      lists.readAgain(); // even an unchanged slurm.conf applies Relative flags
+    // Even an unchanged slurm.conf applies Relative flags. If the read gets no QOS, it is repeated:
+    // otherwise the next change of a flag would count as made before the reconfiguration.
+    long now = time.monotonicNanos();
+    boolean isOverdue =
+        now - readAfterConfigureNanos >= RETRY_NANOS && !log.state().accounting().qos().isEmpty();
+    if (configure != 0 && (configure != readAfterConfigure || isOverdue)) {
+      lists.readAgain();
+      readAfterConfigureNanos = now;
     }
     readAfterConfigure = configure;
     attempt(

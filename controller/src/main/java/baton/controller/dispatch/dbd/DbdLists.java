@@ -69,7 +69,7 @@ final class DbdLists {
             .map(one -> one.toBuilder().deficit(0).build())
             .toList();
     if (licenses.isEmpty() && !before.isEmpty()) {
-      licenses = queries.licenses(); // an aborted query looks the same, see Removals
+      licenses = queries.licenses(); // an aborted query looks the same, see RemovalConfirmation
     }
     if (!before.equals(licenses)) {
       changes.add(
@@ -140,9 +140,12 @@ final class DbdLists {
   private Accounting withQos(Accounting before, Accounting known) throws IOException {
     Accounting kept = before;
     List<QosRecord> read = queries.qos();
+    if (read.isEmpty()) {
+      read = queries.qos(); // an aborted query, see RemovalConfirmation
+    }
     hasReadQos = !read.isEmpty();
     if (!hasReadQos) {
-      // an aborted query, see Removals; nobody deletes the last QOS
+      // aborted again: nobody deletes the last QOS
       for (Qos one : known.qos().values()) {
         kept = kept.with(one);
       }

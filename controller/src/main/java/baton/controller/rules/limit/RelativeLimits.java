@@ -6,7 +6,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
-import baton.controller.model.flag.QosFlag;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.controller.rules.tres.JobTres;
@@ -62,7 +61,7 @@ public final class RelativeLimits {
 
   /** False if no limit of the QOS is a percentage. */
   static boolean applyTo(Qos qos) {
-    return QosFlag.RELATIVE.isIn(qos.flags()) || qos.laggingLimits() != 0;
+    return QosTresLimit.hasRelativeFlag(qos) || qos.laggingLimits() != 0;
   }
 
   private static RelativeLimits base(ClusterState state, PartitionName name, Qos qos) {

@@ -29,6 +29,11 @@ public record QosTresLimit(
           new QosTresLimit(9, Qos::maxTresRunMinutesPerUser, Qos.Builder::maxTresRunMinutesPerUser),
           new QosTresLimit(10, Qos::minTresPerJob, Qos.Builder::minTresPerJob));
 
+  /** The flag as slurmdbd has it. A limit may lag behind it: see {@link #isPercentageIn}. */
+  public static boolean hasRelativeFlag(Qos qos) {
+    return QosFlag.RELATIVE.isIn(qos.flags());
+  }
+
   public int bit() {
     return 1 << place;
   }
@@ -43,6 +48,6 @@ public record QosTresLimit(
 
   public boolean isPercentageIn(Qos qos) {
     boolean lags = (qos.laggingLimits() & bit()) != 0;
-    return QosFlag.RELATIVE.isIn(qos.flags()) != lags;
+    return hasRelativeFlag(qos) != lags;
   }
 }

@@ -894,6 +894,26 @@ class DbdAgentTest {
     assertNotEquals(0, laggingLimits());
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 2", "5, 3"})
+  void aReconfigurationAppliesNoLaterFlagAfterAbortedQueries(int aborted, int reads) {
+    // without an association, full reads would be repeated anyway
+    slurmdbd.keep(List.of(AssociationRecord.builder().id(1).account("root").build()));
+    setQosFlags(0);
+    settle();
+    slurmdbd.abortedQosQueries = aborted;
+    reconfigureUnchanged();
+    for (int i = 0; i < reads; i++) {
+      work();
+    }
+    slurmdbd.abortedQosQueries = 0;
+
+    setQosFlags(QosFlag.RELATIVE.bit());
+    settle();
+
+    assertNotEquals(0, laggingLimits());
+  }
+
   @Test
   void aFailoverAppliesNoRelativeFlag() {
     setQosFlags(0);

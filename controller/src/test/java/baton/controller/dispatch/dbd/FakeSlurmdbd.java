@@ -45,6 +45,9 @@ public final class FakeSlurmdbd implements Slurmdbd {
   final List<AssociationRecord> associations = new ArrayList<>();
   private List<QosRecord> qos = List.of();
 
+  /** So many queries for QOS are aborted by the database: slurmdbd lists none. */
+  int abortedQosQueries;
+
   /** What happens once, after the QOS were listed and before the answer arrives. */
   Runnable afterListingQos = () -> {};
 
@@ -181,6 +184,10 @@ public final class FakeSlurmdbd implements Slurmdbd {
     }
 
     private DbdQosList listedQos() {
+      if (abortedQosQueries > 0) {
+        abortedQosQueries--;
+        return DbdQosList.builder().qos(List.of()).build();
+      }
       DbdQosList listed = DbdQosList.builder().qos(qos).build();
       Runnable meanwhile = afterListingQos;
       afterListingQos = () -> {};
