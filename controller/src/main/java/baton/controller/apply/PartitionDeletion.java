@@ -8,6 +8,7 @@ import baton.controller.model.Job;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.partition.TierOrder;
 import baton.protocol.error.SlurmError;
 import java.util.List;
@@ -70,10 +71,9 @@ final class PartitionDeletion {
                 .findFirst()
                 .orElseThrow()
             : job.partition();
-    return job.toBuilder()
+    return PartitionList.keep(job.toBuilder(), others(TierOrder.tried(job), name))
         .partition(current)
-        .request(job.request().toBuilder().partitions(left).build())
-        .triedPartitions(others(TierOrder.tried(job), name));
+        .request(job.request().toBuilder().partitions(left).build());
   }
 
   private static List<PartitionName> others(List<PartitionName> names, PartitionName name) {

@@ -56,7 +56,7 @@ public final class PartitionOrder {
   /** Fixes the order in which a new job tries its partitions. */
   public static void submitted(Change change, Job.Builder job, boolean isList) {
     if (isList) {
-      job.triedPartitions(byTier(change, job.request().partitions()));
+      PartitionList.keep(job, byTier(change, job.request().partitions()));
     }
   }
 
@@ -80,9 +80,7 @@ public final class PartitionOrder {
   private static void forgetList(Change change, Job job) {
     boolean wasSpared = BadConstraintsHold.showsReason(job) && job.priority() != 0;
     change.put(
-        job.toBuilder()
-            .triedPartitions(List.of())
-            .reason(wasSpared ? JobReason.NONE : job.reason()));
+        PartitionList.forget(job.toBuilder()).reason(wasSpared ? JobReason.NONE : job.reason()));
   }
 
   /** False once a job has run: its start has moved its partition to the front. */
@@ -95,7 +93,7 @@ public final class PartitionOrder {
     List<PartitionName> shown = job.request().partitions();
     boolean differs = !(shown.get(0).equals(job.partition()) && shown.equals(TierOrder.tried(job)));
     if (differs && !JobLifecycle.isCompleting(job) && change.partition(shown.get(0)) != null) {
-      change.put(job.toBuilder().partition(shown.get(0)).triedPartitions(List.of()));
+      change.put(PartitionList.forget(job.toBuilder()).partition(shown.get(0)));
     }
   }
 
@@ -105,7 +103,7 @@ public final class PartitionOrder {
     tried.stream().filter(name -> !name.equals(job.partition())).forEach(shown::add);
     job.request(job.request().toBuilder().partitions(shown).build());
     if (change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)) {
-      job.triedPartitions(tried);
+      PartitionList.keep(job, tried);
     }
   }
 

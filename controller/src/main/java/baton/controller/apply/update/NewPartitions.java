@@ -19,6 +19,7 @@ import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
@@ -80,7 +81,11 @@ final class NewPartitions {
         ordered.size() == 1
             && PartitionChoice.isList(names)
             && change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION);
-    next.triedPartitions(isLeftWithOne ? ordered : List.of());
+    if (isLeftWithOne) {
+      PartitionList.keep(next, ordered);
+    } else {
+      PartitionList.forget(next);
+    }
     // Listing them leaves slurmctld at the last, whose defaults the job shows.
     boolean endsAtLast =
         change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)

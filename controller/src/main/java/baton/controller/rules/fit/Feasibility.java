@@ -35,6 +35,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -133,22 +134,53 @@ public record Feasibility(ClusterState state) {
         && check(cut, partition) == null;
   }
 
-  private Infeasible checkAsIs(JobRequest request, Partition partition, List<NodeName> among) {
-    Infeasible verdict = checkAsIs(request, partition, among, false);
-    boolean fitsPaired =
-        verdict != null
-            && GresFit.mayBePaired(state, request)
-            && checkAsIs(request, partition, among, true) == null;
-    return fitsPaired ? null : verdict;
+  /** What the nodes so far offer with one way to bind the devices. */
+  private record Way(GresFit gres, FeatureFit fit, TopologyFit near) {
+    void add(Node node, int usable, int place) {
+      fit.add(node, usable, place);
+      near.add(place, usable);
+    }
+
+    boolean sufficesAlready(long leastNodes, long minCpus) {
+      return fit.sufficesAlready(leastNodes, minCpus) && gres.suffices() && near.sufficesAlready();
+    }
+
+    boolean suffices(long leastNodes, long mostNodes, long minCpus) {
+      return fit.suffices(leastNodes, mostNodes, minCpus) && gres.suffices() && near.suffices();
+    }
   }
 
-  private Infeasible checkAsIs(
-      JobRequest request, Partition partition, List<NodeName> among, boolean paired) {
+  private List<Way> ways(
+      JobRequest request,
+      Partition partition,
+      List<NodeName> among,
+      HostList required,
+      long least,
+      long counted) {
+    boolean sinceV5 = state.facts().format().atLeast(Format.V5);
+    long withTasks =
+        sinceV5 ? Math.min(counted, TaskCount.mostNodes(state, request, least)) : counted;
+    List<Way> ways = new ArrayList<>();
+    for (GresFit gres : GresFit.ways(state, request, withTasks)) {
+      TopologyFit near = new TopologyFit(state, request, partition, among, least, counted);
+      FeatureFit fit =
+          new FeatureFit(
+              Constraints.of(request.features()),
+              LargeSets.copyOf(required.hosts()),
+              NodeCounts.of(request).orElse(null),
+              counted,
+              near.isContiguous(),
+              namesLimitAlternatives());
+      ways.add(new Way(gres, fit, near));
+    }
+    return ways;
+  }
+
+  private Infeasible checkAsIs(JobRequest request, Partition partition, List<NodeName> among) {
     ClusterConfig config = state.config();
     Set<String> excluded = excluded(request);
     RequiredNodes named = RequiredNodes.of(request);
     HostList required = named.all();
-    Constraints wanted = Constraints.of(request.features());
     FeatureRequest features = FeatureRequest.of(config, request);
     boolean memory = allocatesMemory(partition);
     long least = leastNodes(request, partition);
@@ -157,23 +189,12 @@ public record Feasibility(ClusterState state) {
     // before format 5 the CPUs of more nodes than the job may have let it in
     long allowed = request.maxNodes() != 0 ? most : partition.maxNodes();
     long counted = sinceV5 ? Math.max(allowed, least) : Long.MAX_VALUE;
-    long withTasks =
-        sinceV5 ? Math.min(counted, TaskCount.mostNodes(state, request, least)) : counted;
-    GresFit gres = new GresFit(config, request, state.facts().format(), withTasks, paired);
+    List<Way> ways = ways(request, partition, among, required, least, counted);
     long minCpus = leastCpus(request);
     boolean hasRoom = !sinceV5 || allowsNodesForTasks(request);
-    TopologyFit near = new TopologyFit(state, request, partition, among, least, counted);
     Map<NodeName, Integer> listed = listedTasks(request);
     Node blamed = null;
     boolean hasLargeNode = false;
-    FeatureFit fit =
-        new FeatureFit(
-            wanted,
-            LargeSets.copyOf(required.hosts()),
-            NodeCounts.of(request).orElse(null),
-            counted,
-            near.isContiguous(),
-            namesLimitAlternatives());
     for (NodeName name : among) {
       Node node = state.nodes().get(name).orElse(null);
       if (node == null
@@ -191,27 +212,28 @@ public record Feasibility(ClusterState state) {
       if (sinceV5 && isTooLarge(config, request, partition, node.definition())) {
         continue;
       }
-      int usable = gres.cpus(node, partition, memory);
-      if (usable > 0 && ArbitraryLayout.fits(request, listed.get(name), usable)) {
-        fit.add(node, usable, state.order().indexOf(name));
-        near.add(state.order().indexOf(name), usable);
-        if (hasRoom
-            && fit.sufficesAlready(least, minCpus)
-            && gres.suffices()
-            && near.sufficesAlready()) {
-          return null;
+      for (Way way : ways) {
+        int usable = way.gres().cpus(node, partition, memory);
+        if (usable > 0 && ArbitraryLayout.fits(request, listed.get(name), usable)) {
+          way.add(node, usable, state.order().indexOf(name));
+          if (hasRoom && way.sufficesAlready(least, minCpus)) {
+            return null;
+          }
         }
       }
     }
-    boolean suffices =
-        hasRoom && fit.suffices(least, Math.min(most, counted), minCpus) && gres.suffices();
-    if (suffices && near.suffices() && holdsCounts(request, partition, fit, near, counted)) {
-      return null;
+    for (Way way : ways) {
+      if (hasRoom
+          && way.suffices(least, Math.min(most, counted), minCpus)
+          && holdsCounts(request, partition, way.fit(), way.near(), counted)) {
+        return null;
+      }
     }
+    Way plain = ways.getLast();
     // SubmissionRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
-    boolean nowhere = sinceV5 ? !hasLargeNode : fit.isEmpty();
+    boolean nowhere = sinceV5 ? !hasLargeNode : plain.fit().isEmpty();
     String text = nowhere && blamed != null ? blamedFor(request, blamed.definition()) : null;
-    return new Infeasible(near.error(), text, nowhere);
+    return new Infeasible(plain.near().error(), text, nowhere);
   }
 
   /** SubmissionRule.HEAVIEST_NODE_IS_BLAMED. The earlier node may be null. */
@@ -369,15 +391,16 @@ public record Feasibility(ClusterState state) {
     RequiredNodes named = RequiredNodes.of(request);
     Set<String> skipped = excluded(request);
     FeatureRequest features = FeatureRequest.of(config, request);
-    GresFit gres = new GresFit(config, request, state.facts().format(), Long.MAX_VALUE, false);
+    List<Tally> tallies =
+        GresFit.ways(state, request, Long.MAX_VALUE).stream().map(Tally::new).toList();
+    Tally plain = tallies.getLast();
     long least = leastNodes(request, partition);
     boolean memory = allocatesMemory(partition);
-    long missingCpus = request.overcommit() ? 0 : request.minCpus();
-    long count = 0;
+    long minCpus = request.overcommit() ? 0 : request.minCpus();
     for (List<NodeName> names :
         List.of(
             named.all().hosts().stream().map(NodeName::of).toList(),
-            preferred(request, partition, gres, among, named.all()),
+            preferred(request, partition, plain.gres, among, named.all()),
             among)) {
       for (NodeName name : names) {
         Node node = state.nodes().get(name).orElse(null);
@@ -389,15 +412,28 @@ public record Feasibility(ClusterState state) {
             || !skipped.add(name.value())) {
           continue;
         }
-        int usable = gres.cpus(node, partition, memory);
-        count += usable > 0 ? 1 : 0;
-        missingCpus -= usable;
-        if (count >= least && missingCpus <= 0 && gres.suffices()) {
-          return count;
+        for (Tally tally : tallies) {
+          int usable = tally.gres.cpus(node, partition, memory);
+          tally.nodes += usable > 0 ? 1 : 0;
+          tally.cpus += usable;
+          if (tally.nodes >= least && tally.cpus >= minCpus && tally.gres.suffices()) {
+            return tally.nodes;
+          }
         }
       }
     }
-    return count;
+    return plain.nodes;
+  }
+
+  /** The usable nodes so far, with one way to bind the devices. */
+  private static final class Tally {
+    final GresFit gres;
+    long nodes;
+    long cpus;
+
+    Tally(GresFit gres) {
+      this.gres = gres;
+    }
   }
 
   /**

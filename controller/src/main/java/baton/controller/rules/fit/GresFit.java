@@ -40,13 +40,12 @@ final class GresFit {
   private final long mostNodes;
   private final Format format;
   private final CpuFit cpuFit;
+
+  /** Whether each device goes with the CPUs of its tasks. */
   private final boolean paired;
 
-  /**
-   * @param mostNodes of how many nodes the devices count together
-   * @param paired whether each device goes with the CPUs of its tasks ({@link #mayBePaired})
-   */
-  GresFit(ClusterConfig config, JobRequest request, Format format, long mostNodes, boolean paired) {
+  private GresFit(
+      ClusterConfig config, JobRequest request, Format format, long mostNodes, boolean paired) {
     this.paired = paired;
     this.mostNodes = mostNodes;
     this.format = format;
@@ -58,10 +57,23 @@ final class GresFit {
   }
 
   /**
-   * A selection first pairs the devices with the CPUs of their tasks, which may give a bound job
-   * more sockets. It does so on all of the job's nodes, or on none.
+   * One fit for each way to bind the devices, the plain one last. A selection first pairs them with
+   * the CPUs of their tasks, which may give a bound job more sockets. It does so on all of the
+   * job's nodes, or on none. Show each node to all fits in turn, because one may suit no node of a
+   * large partition.
+   *
+   * @param mostNodes of how many nodes the devices count together
    */
-  static boolean mayBePaired(ClusterState state, JobRequest request) {
+  static List<GresFit> ways(ClusterState state, JobRequest request, long mostNodes) {
+    ClusterConfig config = state.config();
+    Format format = state.facts().format();
+    GresFit plain = new GresFit(config, request, format, mostNodes, false);
+    return mayBePaired(state, request)
+        ? List.of(new GresFit(config, request, format, mostNodes, true), plain)
+        : List.of(plain);
+  }
+
+  private static boolean mayBePaired(ClusterState state, JobRequest request) {
     if (!state.facts().format().atLeast(Format.V5) || GresRequest.asksForNothing(request)) {
       return false;
     }
@@ -161,11 +173,7 @@ final class GresFit {
       Partition partition,
       long mostNodes,
       Stream<Node> nodes) {
-    Format format = state.facts().format();
-    List<GresFit> ways =
-        (mayBePaired(state, request) ? Stream.of(false, true) : Stream.of(false))
-            .map(paired -> new GresFit(state.config(), request, format, mostNodes, paired))
-            .toList();
+    List<GresFit> ways = ways(state, request, mostNodes);
     boolean memory = SelectPlugin.allocatesMemory(state.config(), partition);
     return nodes.anyMatch(node ->
         ways.stream().anyMatch(way -> way.cpus(node, partition, memory) > 0 && way.suffices()));

@@ -1,6 +1,8 @@
 package baton.controller.rules.job;
 
 import baton.controller.model.Job;
+import baton.controller.model.PartitionName;
+import java.util.List;
 
 /**
  * Whether a job counts as having several partitions. Closed or deleted ones may leave it with one,
@@ -17,5 +19,17 @@ public final class PartitionList {
 
   public static boolean hasOneLeft(Job job) {
     return job.triedPartitions().size() == 1;
+  }
+
+  /**
+   * Stores what is left of a job's list, in the order of trial. One name still counts as a list.
+   */
+  public static Job.Builder keep(Job.Builder job, List<PartitionName> left) {
+    return job.triedPartitions(left);
+  }
+
+  /** From now on, only the request says whether the job has a list, and in which order. */
+  public static Job.Builder forget(Job.Builder job) {
+    return job.triedPartitions(List.of());
   }
 }

@@ -61,6 +61,24 @@ final class TasksPerSocketTest {
     assertEquals("{0, 1, 2, 4, 5, 6}", coresOf(cluster(release, 1), request));
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.11, 6", "26.05, 6", "24.11, 4", "24.11, 8", "24.11, 9", "22.05, 6"})
+  void aWaitingBoundJobShowsTheNodesThatItGets(String release, int tasks) {
+    Fixture cluster = cluster(release, 3);
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .taskCount(tasks)
+                .minCpus(tasks)
+                .tresPerJob(gpus(release, 2))
+                .bitFlags(BOUND));
+    long shown = cluster.job(id).trialNodes();
+
+    cluster.schedule();
+
+    assertEquals(cluster.job(id).allocation().getFirst().nodes().size(), shown);
+  }
+
   /** Paired with CPUs, only the large node serves. Unpaired, the two have eight CPUs. */
   @Test
   void aBoundJobIsRefusedIfItsNodesWouldHaveToBindDifferently() {
