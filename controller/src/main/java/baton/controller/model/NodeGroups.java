@@ -72,23 +72,29 @@ public record NodeGroups(
    * Configured nodes with equal CPUs, memory and generic resources. Most clusters have few kinds.
    *
    * @param sample the first of them
-   * @param places where they stand in the cluster's order
+   * @param first where that one stands in the cluster's order
+   * @param places where they stand, counted from the first. If all nodes differ, sets that began at
+   *     the cluster's first node would grow with the square of their number.
    */
-  public record Kind(NodeDefinition sample, BitString places) {
+  public record Kind(NodeDefinition sample, int first, BitString places) {
     private record Size(int cpus, int effectiveCpus, long memoryMiB, String gres) {}
 
     private static List<Kind> of(List<NodeDefinition> nodes) {
-      Map<Size, BitSet> kinds = new LinkedHashMap<>();
+      record Found(NodeDefinition sample, int first, BitSet places) {}
+      Map<Size, Found> kinds = new LinkedHashMap<>();
       int place = 0;
       for (NodeDefinition node : nodes) {
         Size size =
             new Size(
                 node.cpus(), NodeResources.effectiveCpus(node), node.realMemoryMiB(), node.gres());
-        kinds.computeIfAbsent(size, _ -> new BitSet()).set(place++);
+        int here = place++;
+        Found kind = kinds.computeIfAbsent(size, _ -> new Found(node, here, new BitSet()));
+        kind.places().set(here - kind.first());
       }
       return kinds.values().stream()
-          .map(places ->
-              new Kind(nodes.get(places.nextSetBit(0)), BitString.of(places.length(), places)))
+          .map(one ->
+              new Kind(
+                  one.sample(), one.first(), BitString.of(one.places().length(), one.places())))
           .toList();
     }
   }

@@ -7,7 +7,9 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What a whole node is billed: the highest price among its partitions that have TRESBillingWeights,
@@ -53,17 +55,23 @@ public final class NodeBilling {
 
   /** The sum over all nodes. Limits ask for it for each job, so it prices kinds and not nodes. */
   public long ofCluster() {
-    return weighted.isEmpty()
-        ? ConfiguredTres.ofCluster(state).cpus()
-        : state.groups().kinds().stream().mapToLong(this::ofAll).sum();
+    if (weighted.isEmpty()) {
+      return ConfiguredTres.ofCluster(state).cpus();
+    }
+    Map<PartitionName, BitSet> members = new HashMap<>();
+    for (Partition one : weighted) {
+      members.put(one.name(), state.groups().partitions().require(one.name()).places().toBitSet());
+    }
+    return state.groups().kinds().stream().mapToLong(kind -> ofAll(kind, members)).sum();
   }
 
-  private long ofAll(NodeGroups.Kind kind) {
+  private long ofAll(NodeGroups.Kind kind, Map<PartitionName, BitSet> members) {
+    int end = kind.first() + kind.places().size();
     BitSet unpriced = kind.places().toBitSet();
     long sum = 0;
     for (Price price : highestFirst(kind.sample())) {
       long before = unpriced.cardinality();
-      unpriced.andNot(state.groups().partitions().require(price.partition()).places().toBitSet());
+      unpriced.andNot(members.get(price.partition()).get(kind.first(), end));
       sum += (before - unpriced.cardinality()) * billed(kind.sample(), price.amount());
     }
     return sum + unpriced.cardinality() * billed(kind.sample(), 0);

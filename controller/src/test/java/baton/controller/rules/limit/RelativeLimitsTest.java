@@ -193,6 +193,20 @@ class RelativeLimitsTest {
     assertEquals(TresAmounts.of("5=" + (8 + 108 + 40 + 40 + 4)), numbers(NORMAL).maxTresPerJob());
   }
 
+  /** Each new dynamic node rebuilds the kinds, and each limit on billing reads them. */
+  @Test
+  void nodesThatAllDifferTakeOneBitEachInTheirKinds() {
+    NodeDefinition usual = cluster.state().config().nodes().getFirst();
+    List<NodeDefinition> nodes =
+        IntStream.rangeClosed(1, 100)
+            .mapToObj(i -> usual.toBuilder().name(NodeName.of("n" + i)).realMemoryMiB(i).build())
+            .toList();
+    cluster.configure(config -> config.nodes(nodes));
+
+    assertEquals(
+        100, cluster.state().groups().kinds().stream().mapToInt(one -> one.places().size()).sum());
+  }
+
   private static Partition weighted(String name, String weights, String... nodes) {
     return Partition.builder()
         .name(PartitionName.of(name))
