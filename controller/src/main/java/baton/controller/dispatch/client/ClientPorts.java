@@ -6,11 +6,13 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 
 /**
  * The ports at which the clients of unfinished allocations listen. A port that a client has given
@@ -18,6 +20,10 @@ import java.util.Set;
  * gives up when it is of another release.
  */
 final class ClientPorts {
+  /** Ids alone would reverse the order when they wrap, and a live client would count as gone. */
+  private static final Comparator<Job> BY_SUBMISSION =
+      Comparator.comparing(Job::submitTime).thenComparing(Job::id);
+
   private record Endpoint(String host, int port) {}
 
   private final Map<Endpoint, Job> youngest = new HashMap<>();
@@ -46,7 +52,7 @@ final class ClientPorts {
       youngest.merge(
           new Endpoint(job.request().responseHost(), port),
           job,
-          (a, b) -> a.id().compareTo(b.id()) > 0 ? a : b);
+          BinaryOperator.maxBy(BY_SUBMISSION));
     }
   }
 
@@ -65,7 +71,7 @@ final class ClientPorts {
   boolean isAnothers(String host, int port, Job job) {
     Job holder = youngest.get(new Endpoint(host, port));
     return holder != null
-        && holder.id().compareTo(job.id()) > 0
+        && BY_SUBMISSION.compare(holder, job) > 0
         && !(HetGroups.isComponent(job) && Objects.equals(holder.hetJobId(), job.hetJobId()));
   }
 }
