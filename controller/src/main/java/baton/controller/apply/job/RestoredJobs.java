@@ -60,9 +60,9 @@ public final class RestoredJobs {
     if (sparesMore) {
       change.put(change.facts().toBuilder().restoredAt(change.now()));
       UsageCount.skipUntilNow(change);
-      markArrays(change);
       requeueUnlaunched(change);
       dropOldOrders(change);
+      markArrays(change);
     }
     for (Job job : List.copyOf(change.jobs().values())) {
       if (JobLifecycle.isPending(job)) {

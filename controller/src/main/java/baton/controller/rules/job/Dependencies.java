@@ -264,25 +264,6 @@ public final class Dependencies {
     return outcome(known, self, term, now) == TermState.UNKNOWN;
   }
 
-  /** True if an open condition asks for an outcome that a restore has lost, or may have lost. */
-  public static boolean awaitsLostOutcome(Known known, Job job) {
-    return DependencyExpression.of(job.request().dependency()).terms().stream()
-        .anyMatch(term -> !term.failed() && term.asksForOutcome() && mayBeLost(known, term));
-  }
-
-  private static boolean mayBeLost(Known known, DependencyTerm term) {
-    Job other = find(known, term);
-    if (other == null) {
-      return asksForLostTask(known, term);
-    }
-    boolean arrayHasFailed =
-        term.arrayTask() == DependencyTerm.WHOLE_ARRAY
-            && other.arrayRestored()
-            && (other.arrayHighestExit() != 0
-                || known.arrays().counts(other.arrayJobId()).failed() > 0);
-    return arrayHasFailed || BackedUpRuns.isOutcomeUnknown(known.facts(), other);
-  }
-
   /** True if a job is cancelled once its dependency can no longer be met. */
   public static boolean killsOnFailure(ClusterConfig config, JobRequest request) {
     return RequestFlag.KILL_INVALID_DEPENDENCY.isIn(request.bitFlags())
@@ -342,7 +323,7 @@ public final class Dependencies {
     }
     Job other = find(known, term);
     if (other == null) {
-      return asksForLostTask(known, term) ? TermState.UNKNOWN : TermState.FULFILLED;
+      return LostOutcomes.isOfForgottenTask(known, term) ? TermState.UNKNOWN : TermState.FULFILLED;
     }
     Others others = others(known, other, term);
     return switch (term.kind()) {
@@ -355,12 +336,6 @@ public final class Dependencies {
       case EXPAND -> expandable(others, other, now);
       case SINGLETON -> throw new IllegalStateException("a singleton names no job");
     };
-  }
-
-  /** A task that has run since the backup is cancelled by hand, and that leaves no record. */
-  private static boolean asksForLostTask(Known known, DependencyTerm term) {
-    Job head = term.asksForOutcome() ? first(known, JobId.of(term.jobId())) : null;
-    return head != null && head.arrayRestored() && head.arrayHighestExit() != 0;
   }
 
   private static TermState begun(Others others, Job other, DependencyTerm term, Instant now) {
@@ -454,7 +429,7 @@ public final class Dependencies {
   }
 
   /** The job that a condition names; null if there is none (any more). */
-  private static Job find(Known known, DependencyTerm term) {
+  static Job find(Known known, DependencyTerm term) {
     JobId id = JobId.of(term.jobId());
     if (term.arrayTask() == NoVal.NO_VAL) {
       return known.jobs().get(id).orElse(null);
@@ -478,7 +453,7 @@ public final class Dependencies {
   }
 
   /** The record with an array's own id, or else of its lowest task; null if it is no array. */
-  private static Job first(Known known, JobId array) {
+  static Job first(Known known, JobId array) {
     Job head = known.jobs().get(array).orElse(null);
     if (head == null) {
       return known.arrays().first(array).map(known.jobs()::require).orElse(null);

@@ -18,7 +18,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.RequestFlag;
-import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.LostOutcomes;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.stream.Stream;
@@ -204,13 +204,32 @@ final class RestoredDependenciesTest {
     assertTrue(awaitsLostOutcome(second));
   }
 
-  @Test
-  void theSameForThatTask() {
+  @ParameterizedTest
+  @CsvSource({"afterok, 0", "afternotok, 0", "afterok, 0-2", "afternotok, 0-2"})
+  void aCancelledTaskDecidesNothing(String kind, String tasks) {
     JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-2"));
-    JobId second = after("afterok:" + array + "_0");
+    JobId second = after(kind + ":" + array + "_0");
     restore();
-    cancel(array, "0");
+    cancel(array, tasks);
+    release(second);
+    assertUndecided(second);
+  }
+
+  @Test
+  void aHandbackLearnsOfAnyTaskThatNoNodeHasReported() {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-1"));
+    cluster.schedule();
+    JobId second = after("afterok:" + array);
+    cluster.sendLaunch(array);
+    cluster.sendLaunch(task(array, 0));
+    RunningStep last = RunningStep.builder().jobId(array).stepId(BATCH_STEP).build();
+    RunningStep first = last.toBuilder().jobId(task(array, 0)).build();
+    cluster.register(N1, first, last);
+    restore();
+    cluster.register(N1, last);
     assertTrue(awaitsLostOutcome(second));
+    cluster.register(N1, first, last);
+    assertFalse(awaitsLostOutcome(second));
   }
 
   @Test
@@ -224,7 +243,7 @@ final class RestoredDependenciesTest {
   }
 
   private boolean awaitsLostOutcome(JobId id) {
-    return Dependencies.awaitsLostOutcome(Dependencies.Known.of(cluster.state()), cluster.job(id));
+    return LostOutcomes.awaitedBy(cluster.state()).contains(cluster.job(id));
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.Optional;
 /**
  * Records that slurmctld drops while it loads a state, with no more than a line in its log: jobs
  * and dynamic nodes for which slurm.conf leaves no room, and reservations that name what is gone.
- * Also the accounting records and dependencies that it would spoil after a restore.
+ * Also the accounting records that it would spoil after a restore.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, node_mgr.c, reservation.c.
  */
@@ -38,7 +38,6 @@ public final class DroppedRecords {
     jobs(state, conf).ifPresent(all::add);
     nodes(state, conf).ifPresent(all::add);
     RestoredRecords.of(state).ifPresent(all::add);
-    RestoredDependencies.of(state).ifPresent(all::add);
     ClusterState loaded = withLicensesOf(conf, state);
     for (Reservation reservation : state.reservations().values()) {
       try {

@@ -16,6 +16,7 @@ import baton.controller.report.Samples;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LostOutcomes;
 import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 /**
  * Work that may have started after a crashed slurmctld's last save, or after a backup, and that no
  * node has reported yet (ADR 0061). Baton spares it when a node shows it. slurmctld kills it.
- * Likewise scripts that may have ended during a long outage.
+ * Likewise scripts that may have ended during a long outage, and jobs that await a lost outcome.
  */
 public final class UnreportedWork {
   private static final int MOST_NAMED = 10;
@@ -38,7 +39,12 @@ public final class UnreportedWork {
 
   /** The jobs first, because their nodes are often the silent ones. */
   public static List<Danger> of(ClusterState state) {
-    return Stream.of(ofScripts(state), ofCompletions(state), ofNodes(state), ofHeldJobs(state))
+    return Stream.of(
+            ofScripts(state),
+            ofCompletions(state),
+            ofNodes(state),
+            ofHeldJobs(state),
+            ofDependents(state))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -168,6 +174,17 @@ public final class UnreportedWork {
         "slurmctld may have started it before it died, and would kill it on a down or powered-down node that has not registered since (%s)"
             .formatted(Samples.withCommas(nodes, MOST_NAMED)),
         "cancel the job when its output shows that it has ended, or release it only if it has not run");
+  }
+
+  /** Baton leaves these jobs to a person. slurmctld takes a guessed outcome for the true one. */
+  private static Optional<Danger> ofDependents(ClusterState state) {
+    if (state.facts().restoredAt() == null) {
+      return Optional.empty();
+    }
+    return Danger.ifAny(
+        LostOutcomes.awaitedBy(state).stream().map(job -> job.id().toString()).toList(),
+        "it depends on a restored job whose outcome is unknown, and slurmctld could start or cancel it on a guess",
+        "wait until the other job has been released, reported by its node or has ended, or change the dependency");
   }
 
   /** A node may have registered between the two events. */

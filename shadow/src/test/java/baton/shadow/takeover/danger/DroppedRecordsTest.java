@@ -9,7 +9,6 @@ import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -82,27 +81,6 @@ final class DroppedRecordsTest {
             "slurmctld would overwrite the accounting records of these restored jobs:"
                 + " 2, 3, 4"),
         reasons(state.with(held).with(unseen).with(cancelled), ""));
-  }
-
-  @Test
-  void dependenciesOnAJobThatARestoreHolds() throws IOException {
-    ClusterState empty = ClusterState.empty();
-    Job held = Job.builder().id(JobId.of(1)).stateDescription(BackedUpRuns.IN_DOUBT).build();
-    ClusterState state =
-        empty.toBuilder()
-            .facts(empty.facts().toBuilder().restoredAt(Instant.ofEpochSecond(1)).build())
-            .build()
-            .with(held);
-    assertEquals(1, reasons(state.with(after("afternotok:1(unfulfilled)")), "").size());
-    assertEquals(List.of(), reasons(state.with(after("afternotok:1(failed)")), ""));
-    assertEquals(List.of(), reasons(state.with(after("afterany:1(unfulfilled)")), ""));
-    ClusterState released = state.with(held.toBuilder().stateDescription(null).build());
-    assertEquals(List.of(), reasons(released.with(after("afternotok:1(unfulfilled)")), ""));
-  }
-
-  private static Job after(String dependency) {
-    JobRequest request = JobRequest.builder().dependency(dependency).build();
-    return Job.builder().id(JobId.of(2)).request(request).build();
   }
 
   @Test

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.health.Draining;
+import baton.controller.command.JobChanges;
+import baton.controller.command.RestoreCluster;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -19,6 +21,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +57,17 @@ final class UnreportedWorkTest {
     assertTrue(UnreportedWork.isAwaited(cluster.state()));
     cluster.register(job.batchHost(), script);
     assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void aJobIsInDangerWhileItAwaitsTheOutcomeOfOneThatARestoreHolds() {
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId second = cluster.accepted(Fixture.batch().dependency("afternotok:" + first));
+    cluster.accepted(Fixture.batch().dependency("afterany:" + first));
+    cluster.apply(RestoreCluster.builder().time(cluster.now()).build());
+    assertTrue(endangered().contains(List.of(second.toString())));
+    cluster.update(Fixture.ROOT, first, JobChanges.builder().priority(NoVal.INFINITE));
+    assertTrue(endangered().stream().allMatch(List::isEmpty));
   }
 
   @Test
