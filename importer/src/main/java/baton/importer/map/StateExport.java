@@ -24,6 +24,7 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.HostListFunctions;
+import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.reservation.Reservations;
 import baton.importer.map.accounting.CountedTres;
 import baton.importer.map.device.SharedDevices;
@@ -87,6 +88,7 @@ public final class StateExport {
   private final SharedDevices sharedDevices;
   private final WithdrawnDevices withdrawnDevices;
   private final Set<JobId> saved = new HashSet<>();
+  private final NodeExclusivity exclusivity;
   private final Set<NodeName> maintained = new HashSet<>();
   private final List<Fault> faults = new ArrayList<>();
   private final Failures failures = new Failures();
@@ -99,6 +101,7 @@ public final class StateExport {
   public StateExport(ClusterState now, Release release, Background background) {
     this.state = NodeTable.counted(now, release, background.nodes());
     this.release = release;
+    this.exclusivity = new NodeExclusivity(state);
     this.unsavedDevices = new UnsavedDevices(state);
     this.sharedDevices = new SharedDevices(state, release);
     this.withdrawnDevices = new WithdrawnDevices(state, release);
@@ -199,7 +202,7 @@ public final class StateExport {
       saved = saved.toBuilder().nodeState(saved.nodeState() | NodeFlag.NO_RESPOND.bit()).build();
     }
     saved = withdrawnDevices.leftToSlurmConf(now, sharedDevices.described(now, saved));
-    return withoutPastMarks(withReboot(saved, now), now.name());
+    return withLabel(withoutPastMaintenance(withReboot(saved, now), now.name()), now.name());
   }
 
   /**
@@ -221,20 +224,27 @@ public final class StateExport {
     return saved.toBuilder().nodeState(isHeld ? saved.nodeState() & ~hidden : rebooting).build();
   }
 
+  /** slurmctld sets this flag by itself, but clears it only when it sees a reservation end. */
+  private SavedNode withoutPastMaintenance(SavedNode saved, NodeName name) {
+    return maintained.contains(name)
+        ? saved
+        : saved.toBuilder().nodeState(saved.nodeState() & ~NodeFlag.MAINTENANCE.bit()).build();
+  }
+
   /**
-   * slurmctld marks a node for its reservations and jobs by itself. It takes a mark away only when
-   * it sees one of them end.
+   * slurmctld loads its jobs before it reads MCSParameters, so under {@code select} only the saved
+   * label keeps a node for the jobs that may share it. A label that slurmctld had saved stays while
+   * one of its jobs does.
    */
-  private SavedNode withoutPastMarks(SavedNode saved, NodeName name) {
-    SavedNode.Builder now = saved.toBuilder();
-    if (!maintained.contains(name)) {
-      now.nodeState(saved.nodeState() & ~NodeFlag.MAINTENANCE.bit());
+  private SavedNode withLabel(SavedNode saved, NodeName name) {
+    String label = null;
+    for (Holding held : state.holdingsOn(name)) {
+      if (label == null) {
+        boolean isSaved = Objects.equals(held.mcsLabel(), saved.mcsLabel());
+        label = isSaved ? saved.mcsLabel() : exclusivity.nodeLabel(held);
+      }
     }
-    if (state.holdingsOn(name).stream()
-        .noneMatch(held -> Objects.equals(held.mcsLabel(), saved.mcsLabel()))) {
-      now.mcsLabel(null);
-    }
-    return now.build();
+    return saved.toBuilder().mcsLabel(label).build();
   }
 
   private static boolean isNamed(String name) {
