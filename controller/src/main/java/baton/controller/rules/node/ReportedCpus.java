@@ -2,6 +2,7 @@ package baton.controller.rules.node;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
@@ -26,21 +27,32 @@ public final class ReportedCpus {
         excludesUnusedThreads(state.config())
             ? NodeCapacity.usable(request, held.cpus(), held.cores())
             : held.cpus();
-    return lessSystemThreads(state, request, share, cpus);
+    return lessSpecialized(state, request, share, cpus);
   }
 
-  /** Of these CPUs, those that {@code --thread-spec} leaves to the job. */
-  public static int lessSystemThreads(
+  /** Of these CPUs, those that {@code --core-spec} or {@code --thread-spec} leaves to the job. */
+  public static int lessSpecialized(
       ClusterState state, JobRequest request, NodeAllocation share, int cpus) {
     ClusterConfig config = state.config();
     if (!SystemCores.areAskedBy(request) || SelectPlugin.isLinear(config)) {
       return cpus;
     }
+    // Unlike an exclusive job, it gets no threads that its tasks cannot use.
+    int usable =
+        usesOneThreadPerCore(request) && state.facts().format().atLeast(Format.V5)
+            ? Math.min(cpus, NodeResources.heldBy(share).cores().cardinality())
+            : cpus;
     return state
         .nodes()
         .get(share.node())
-        .map(node -> SystemCores.of(config).left(request, node.definition(), cpus))
-        .orElse(cpus);
+        .map(node -> SystemCores.of(config).left(request, node.definition(), usable))
+        .orElse(usable);
+  }
+
+  private static boolean usesOneThreadPerCore(JobRequest request) {
+    return request.tasksPerCore() == 1
+        && NodeCapacity.cpusPerTask(request) == 1
+        && request.cpusPerTres() == null;
   }
 
   public static boolean excludesUnusedThreads(ClusterConfig config) {

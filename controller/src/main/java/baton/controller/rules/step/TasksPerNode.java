@@ -57,7 +57,7 @@ public final class TasksPerNode {
     int[] cpus =
         shares.stream()
             .mapToInt(share ->
-                ReportedCpus.lessSystemThreads(state, request, share, cpus(state, request, share)))
+                ReportedCpus.lessSpecialized(state, request, share, cpus(state, request, share)))
             .toArray();
     long room = Arrays.stream(cpus).mapToLong(here -> Math.max(1, here / perTask)).sum();
     long tasks = tasks(request, nodes, room);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -11,6 +12,7 @@ import baton.controller.model.Parameter;
 import baton.controller.rules.step.TasksPerNode;
 import baton.protocol.type.JobId;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +23,17 @@ class ReportedCpusTest {
   @ParameterizedTest
   @CsvSource({"2, 1, 7", "2, 3, 5", "1, 1, 3"})
   void specializedThreadsAreLeftOutOnce(int threadsPerCore, int kept, int told) {
+    assertTold(told, threadsPerCore, Fixture.batch().coreSpecialization(THREADS | kept));
+  }
+
+  @Test
+  void oneTaskPerCoreLimitsOnlyAJobWithSpecializedCores() {
+    assertTold(3, 2, Fixture.batch().tasksPerCore(1).coreSpecialization(1));
+    assertTold(6, 2, Fixture.batch().coreSpecialization(1));
+    assertTold(8, 2, Fixture.batch().tasksPerCore(1));
+  }
+
+  private static void assertTold(int told, int threadsPerCore, JobRequest.Builder request) {
     Fixture cluster = Fixture.withNodes(1);
     NodeName name = NodeName.of("n1");
     int cpus = 4 * threadsPerCore;
@@ -35,7 +48,7 @@ class ReportedCpusTest {
     Parameter allowed = Parameter.builder().name("AllowSpecResourcesUsage").value("YES").build();
     cluster.configure(config -> config.nodes(List.of(node)).parameters(List.of(allowed)));
     cluster.register(name, host -> host.cpus(cpus).threadsPerCore(threadsPerCore));
-    JobId id = cluster.accepted(Fixture.batch().shareMode(0).coreSpecialization(THREADS | kept));
+    JobId id = cluster.accepted(request.shareMode(0));
     cluster.schedule();
     Job job = cluster.job(id);
     NodeAllocation share = job.allocation().get(0).nodes().get(0);
