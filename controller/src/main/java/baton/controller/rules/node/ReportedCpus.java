@@ -9,6 +9,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.gres.GresRequest;
 import baton.protocol.type.Behaviour;
 
 /**
@@ -49,10 +50,11 @@ public final class ReportedCpus {
         .orElse(usable);
   }
 
+  /** CPUs that come with devices, also by DefCpuPerGPU, may be all threads of a core. */
   private static boolean usesOneThreadPerCore(JobRequest request) {
     return request.tasksPerCore() == 1
         && NodeCapacity.cpusPerTask(request) == 1
-        && request.cpusPerTres() == null;
+        && GresRequest.asksForNothing(request);
   }
 
   public static boolean excludesUnusedThreads(ClusterConfig config) {
