@@ -202,7 +202,7 @@ final class AllocationExport {
       if (elsewhere) {
         saved
             .bitFlags(
-                (saved.bitFlags() & ~DERIVED_FLAGS)
+                (saved.bitFlags() & ~DERIVED_FLAGS & ~outdatedFlags(now))
                     | (view.bitFlags() & DERIVED_FLAGS)
                     | (isCountedNoMore(now) ? RequestFlag.ACCRUE_OVER.bit() : 0))
             .cpuCount(now.allocation().isEmpty() ? 0 : view.numCpus())
@@ -288,6 +288,12 @@ final class AllocationExport {
         && now.accrueTime() != null;
   }
 
+  /** slurmctld clears this at a requeue. It would otherwise count the next wait for ever. */
+  private static long outdatedFlags(Job now) {
+    boolean waits = JobLifecycle.isPending(now) && !JobLifecycle.isCompleting(now);
+    return waits ? RequestFlag.ACCRUE_OVER.bit() : 0;
+  }
+
   /** What it asks for, as far as that is counted. */
   private static List<Long> sizes(SavedJobDetails asked) {
     return List.of(
@@ -308,10 +314,14 @@ final class AllocationExport {
     return Conversion.ranged(nodes);
   }
 
+  /** NO_VAL marks a run whose usage has been charged, so that slurmctld does not repeat that. */
   private static long expectedEnd(Job now, long end) {
-    if (JobLifecycle.isPending(now) || now.allocation().isEmpty()) {
+    if (now.allocation().isEmpty()) {
       return 0;
     }
-    return JobLifecycle.isFinished(now) ? NoVal.NO_VAL : end;
+    if (JobLifecycle.isFinished(now) || JobLifecycle.isCompleting(now)) {
+      return NoVal.NO_VAL;
+    }
+    return JobLifecycle.isPending(now) ? 0 : end;
   }
 }

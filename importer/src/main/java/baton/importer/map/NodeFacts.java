@@ -14,7 +14,6 @@ import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.setting.Settings;
 import baton.controller.rules.topology.Topologies;
 import baton.protocol.state.SavedNode;
-import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.List;
@@ -323,7 +322,7 @@ final class NodeFacts {
         .cpuBind(node.cpuBind())
         .gres(node.gres())
         .restrictedCoresPerGpu(node.restrictedCoresPerGpu())
-        .suspendTime(NoVal.INFINITE)
+        .suspendTime(node.suspendTimeSeconds())
         .build();
   }
 

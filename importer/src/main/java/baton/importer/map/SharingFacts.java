@@ -115,8 +115,11 @@ final class SharingFacts {
           ? saved.toBuilder().shareResources(ShareMode.SHARED).build()
           : saved;
     }
-    return held.wholeNode() == WHOLE && saved.shareResources() == ShareMode.SHARED
-        ? saved.toBuilder().shareResources(0).build()
+    // Without WHOLE, a requeued job of an exclusive partition would go on asking for all devices of
+    // its old nodes (GresExport).
+    int whole = WHOLE | (saved.wholeNode() & TOPOLOGY_BIT);
+    return held.wholeNode() == WHOLE
+        ? saved.toBuilder().shareResources(0).wholeNode(whole).build()
         : saved;
   }
 

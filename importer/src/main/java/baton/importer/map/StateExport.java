@@ -233,15 +233,18 @@ public final class StateExport {
 
   /**
    * slurmctld loads its jobs before it reads MCSParameters, so under {@code select} only the saved
-   * label keeps a node for the jobs that may share it. A label that slurmctld had saved stays while
-   * one of its jobs does.
+   * label keeps a node for the jobs that may share it. A running job decides, because a suspended
+   * one may have another label. A label that slurmctld had saved stays while one of its jobs does.
    */
   private SavedNode withLabel(SavedNode saved, NodeName name) {
     String label = null;
     for (Holding held : state.holdingsOn(name)) {
-      if (label == null) {
-        boolean isSaved = Objects.equals(held.mcsLabel(), saved.mcsLabel());
-        label = isSaved ? saved.mcsLabel() : exclusivity.nodeLabel(held);
+      Job job = settled(state, state.jobs().require(held.jobId()));
+      boolean isSaved = Objects.equals(held.mcsLabel(), saved.mcsLabel());
+      String own = isSaved ? saved.mcsLabel() : exclusivity.nodeLabel(held);
+      boolean decides = label == null || JobLifecycle.isRunning(job);
+      if (own != null && decides && !job.allocation().isEmpty()) {
+        label = own;
       }
     }
     return saved.toBuilder().mcsLabel(label).build();

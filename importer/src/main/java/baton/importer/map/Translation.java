@@ -161,7 +161,7 @@ final class Translation {
       other.totalCores(definition.sockets() * definition.coresPerSocket());
     }
     if (!Behaviour.NODES_SAVE_SUSPEND_TIMES.in(from)) {
-      other.suspendTime(NoVal.INFINITE);
+      other.suspendTime(definition.suspendTimeSeconds());
     }
     return other.build();
   }

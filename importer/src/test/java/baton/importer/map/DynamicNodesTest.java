@@ -43,6 +43,7 @@ import baton.protocol.state.SavedStep;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Ints;
 import baton.protocol.type.Longs;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -151,6 +152,13 @@ class DynamicNodesTest {
         state,
         release,
         new StateExport.Background(release, nodes, List.of(), List.of(), OptionalInt.empty()));
+  }
+
+  @Test
+  void aNewNodeTakesItsSuspendTimeFromItsPartitionsUnlessItHasOne() {
+    NodeDefinition.Builder node = NodeDefinition.builder().name(NodeName.of("d1"));
+    assertEquals(NoVal.NO_VAL, NodeFacts.of(node.build()).suspendTime());
+    assertEquals(600, NodeFacts.of(node.suspendTimeSeconds(600).build()).suspendTime());
   }
 
   @Test

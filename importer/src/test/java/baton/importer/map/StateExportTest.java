@@ -339,6 +339,47 @@ class StateExportTest {
 
   @ParameterizedTest
   @FieldSource(Fixture.EACH_RELEASE)
+  void aRequeuedJobIsNotChargedAgainWhileItCompletes(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job completing =
+        fixture.job("two").toBuilder()
+            .state(JobState.PENDING)
+            .stateFlags(JobFlag.COMPLETING.bit())
+            .completingNodes(List.of(fixture.job("two").batchHost()))
+            .build();
+    assertEquals(NoVal.NO_VAL, savedAlone(fixture, completing).expectedEndTime());
+  }
+
+  @ParameterizedTest
+  @FieldSource(Fixture.EACH_RELEASE)
+  void aRequeuedJobMayAccrueAgeAgain(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job two = fixture.job("two");
+    long flags = two.request().bitFlags() | RequestFlag.ACCRUE_OVER.bit();
+    Job requeued =
+        two.toBuilder()
+            .request(two.request().toBuilder().bitFlags(flags).build())
+            .state(JobState.PENDING)
+            .allocation(List.of())
+            .startTime(null)
+            .endTime(null)
+            .build();
+    assertFalse(RequestFlag.ACCRUE_OVER.isIn(savedAlone(fixture, requeued).bitFlags()));
+  }
+
+  @ParameterizedTest
+  @FieldSource(Fixture.EACH_RELEASE)
+  void aJobOfAnExclusivePartitionIsSavedAsExclusive(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job job = started(fixture.job("script"), fixture.state().facts().now(), NodeName.of("n3"));
+    Allocation whole = job.allocation().getFirst().toBuilder().wholeNode(1).build();
+    SavedJob saved = savedAlone(fixture, job.toBuilder().allocation(List.of(whole)).build());
+    assertEquals(1, saved.details().wholeNode());
+    assertEquals(0, saved.details().shareResources());
+  }
+
+  @ParameterizedTest
+  @FieldSource(Fixture.EACH_RELEASE)
   void whoseTaskLeftTheArrayHasARecord(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job head = fixture.job("waitsarray");
