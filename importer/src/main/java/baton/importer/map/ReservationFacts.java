@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.PartitionName;
@@ -118,6 +119,7 @@ final class ReservationFacts {
             .burstBuffer(now.burstBuffer())
             .qos(now.qos())
             .allowedPartitions(now.allowedPartitions())
+            .bootTime(bootSeconds(state, now))
             .maxStartDelay(now.maxStartDelaySeconds())
             .purgeCompTime(now.purgeAfterSeconds())
             .idleStartTime(Conversion.TIME.write(now.idleSince()));
@@ -169,6 +171,12 @@ final class ReservationFacts {
     return Objects.equals(one.users(), two.users())
         && Objects.equals(one.groups(), two.groups())
         && Objects.equals(one.accounts(), two.accounts());
+  }
+
+  /** The time for a reboot before it begins. slurmctld computes that only when it changes. */
+  private static long bootSeconds(ClusterState state, Reservation now) {
+    FeatureHelpers helpers = state.config().featureHelpers();
+    return helpers == null || now.nodes().isEmpty() ? 0 : helpers.bootTimeSeconds();
   }
 
   /** Without what slurmctld does not save. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
@@ -65,6 +66,18 @@ class PastFactsTest {
         back(reservation().build()).toBuilder().bootTime(60).associations("3").build();
     Reservation next = reservation().id(8).build();
     assertEquals(back(next), back(next, was));
+  }
+
+  @Test
+  void aNewReservationLeavesTimeForAReboot() {
+    FeatureHelpers helpers = FeatureHelpers.builder().bootTimeSeconds(300).build();
+    ClusterState rebooting =
+        state.toBuilder()
+            .config(state.config().toBuilder().featureHelpers(helpers).build())
+            .build();
+    Reservation one = reservation().build();
+    assertEquals(300, ReservationFacts.update(rebooting, one, SavedReservation.DEFAULT).bootTime());
+    assertEquals(0, back(one).bootTime());
   }
 
   @Test
