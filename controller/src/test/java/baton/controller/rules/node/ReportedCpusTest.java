@@ -3,6 +3,7 @@ package baton.controller.rules.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
@@ -10,6 +11,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.rules.step.TasksPerNode;
+import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,20 @@ class ReportedCpusTest {
     assertTold(3, 2, Fixture.batch().tasksPerCore(1).coreSpecialization(1));
     assertTold(6, 2, Fixture.batch().coreSpecialization(1));
     assertTold(8, 2, Fixture.batch().tasksPerCore(1));
+  }
+
+  @Test
+  void theCpusOfGpusMayBeAllThreadsOfSpecializedCores() {
+    ClusterState state = Fixture.withNodes(1).state();
+    NodeAllocation share =
+        NodeAllocation.builder()
+            .node(NodeName.of("n1"))
+            .cores(BitString.full(3))
+            .cpuCount(6)
+            .build();
+    JobRequest.Builder request = Fixture.batch().tasksPerCore(1).coreSpecialization(1);
+    assertEquals(3, ReportedCpus.of(state, request.build(), share));
+    assertEquals(6, ReportedCpus.of(state, request.tresPerJob("gres/gpu:1").build(), share));
   }
 
   private static void assertTold(int told, int threadsPerCore, JobRequest.Builder request) {
