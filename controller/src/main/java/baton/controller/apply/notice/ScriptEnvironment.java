@@ -9,7 +9,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.rules.fit.Constraints;
-import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.step.ReportedCpus;
 import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.RunLengths;

@@ -6,7 +6,6 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeCapacity;
-import baton.controller.rules.node.ReportedCpus;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.regex.Matcher;

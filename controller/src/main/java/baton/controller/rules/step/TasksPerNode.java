@@ -8,7 +8,6 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.node.NodeCapacity;
-import baton.controller.rules.node.ReportedCpus;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;

@@ -1,4 +1,4 @@
-package baton.controller.rules.node;
+package baton.controller.rules.step;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -10,6 +10,8 @@ import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.SystemCores;
 import baton.protocol.type.Behaviour;
 
 /**

@@ -1,4 +1,4 @@
-package baton.controller.rules.node;
+package baton.controller.rules.step;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -10,7 +10,6 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
-import baton.controller.rules.step.TasksPerNode;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.util.List;
