@@ -181,11 +181,14 @@ public final class PartitionFacts {
     // slurm.conf's own words may name sets of nodes
     if (configured.nodeSets() == null || !configured.nodeSets().equals(saved.nodes())) {
       List<NodeName> members = among.members(saved.nodes());
-      if (!members.equals(configured.members())) {
-        String listed = among.namesSets(saved.nodes()) ? Conversion.ranged(members) : saved.nodes();
+      boolean isAll = ALL.equalsIgnoreCase(saved.nodes());
+      boolean isList = !isAll && !among.namesSets(saved.nodes());
+      // a list takes no later nodes, so it differs from a set that has the same ones now
+      boolean isOtherKind = configured.nodeSets() == null ? isAll : isList;
+      if (isOtherKind || !members.equals(configured.members())) {
         partition
-            .nodes(Conversion.TEXT.read(listed))
-            .nodeSets(ALL.equalsIgnoreCase(listed) ? ALL : null)
+            .nodes(Conversion.TEXT.read(isList ? saved.nodes() : Conversion.ranged(members)))
+            .nodeSets(isAll ? ALL : null)
             .members(members);
       }
     }
@@ -247,7 +250,7 @@ public final class PartitionFacts {
   static SavedPartition update(Partition now, SavedPartition was, Partition began, Names among) {
     SavedPartition.Builder saved = was.toBuilder().name(now.name().value());
     TABLE.update(now, was, saved);
-    boolean hasNewSets = now.nodeSets() != null && !now.nodeSets().equals(began.nodeSets());
+    boolean hasNewSets = !Objects.equals(now.nodeSets(), began.nodeSets());
     if (!among.areKnown(was.nodes())
         || !Objects.equals(now.members(), began.members())
         || hasNewSets) {

@@ -2,6 +2,7 @@ package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.ClusterState;
@@ -94,6 +95,25 @@ final class PartitionFactsTest {
     Partition empty = state.partitions().require(PartitionName.of("byhand"));
     assertEquals(
         "joiners", exported(state.with(empty.toBuilder().nodeSets("joiners").build()), saved));
+  }
+
+  @Test
+  void aListThatHasReplacedAllNodesStaysAListInBothDirections() {
+    PartitionName main = PartitionName.of("main");
+    SavedPartition open = saved("main", "ALL");
+    ClusterState state = taken(open);
+    Partition all = state.partitions().require(main);
+    assertEquals("ALL", all.nodeSets());
+    Partition listed = all.toBuilder().nodes("n[1-4]").nodeSets(null).build();
+    assertEquals("n[1-4]", exported(state.with(listed), open));
+    assertNull(taken(saved("main", "n[1-4]")).partitions().require(main).nodeSets());
+  }
+
+  @Test
+  void allNodesAreShownByTheirNames() {
+    Partition all = taken(saved("byhand", "ALL")).partitions().require(PartitionName.of("byhand"));
+    assertEquals("n[1-4]", all.nodes());
+    assertEquals("ALL", all.nodeSets());
   }
 
   @Test
