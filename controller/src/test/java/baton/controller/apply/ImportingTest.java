@@ -9,6 +9,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
 import baton.controller.command.ImportState;
+import baton.controller.command.JobChanges;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Allocation;
@@ -40,6 +41,7 @@ import baton.controller.model.job.Nice;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
@@ -232,6 +234,19 @@ class ImportingTest {
             .filter(effect -> effect.kind() == EffectKind.RUN_POWER_PROGRAM)
             .flatMap(effect -> effect.arguments().stream())
             .toList());
+  }
+
+  /** slurmctld has subtracted the change of an unlimited job's EndTime from UNLIMITED. */
+  @Test
+  void aNewLimitReplacesAnOverflowedOne() {
+    long overflowed = NoVal.INFINITE - 365 * 24 * 60 + 100;
+    take(0, jobs(running(7, "n1").timeLimitMinutes(overflowed)));
+    take(1, last());
+    JobId job = JobId.of(7);
+    cluster.update(Fixture.ROOT, job, JobChanges.builder().timeLimitMinutes(overflowed + 5));
+    assertEquals(cluster.now().plusSeconds(6300), cluster.job(job).endTime());
+    cluster.update(Fixture.ROOT, job, JobChanges.builder().timeLimitMinutes(30));
+    assertEquals(cluster.now().plusSeconds(1800), cluster.job(job).endTime());
   }
 
   private Job.Builder running(int id, String node) {

@@ -113,7 +113,12 @@ public enum JobUpdateRule implements FormatRule {
   UPDATED_LICENSES_ARE_SPELLED_OUT(Format.V5),
 
   /** A job knows whether its number of tasks only follows from updated resources per task. */
-  IMPLIED_TASKS_ARE_MARKED(Format.V5);
+  IMPLIED_TASKS_ARE_MARKED(Format.V5),
+
+  /**
+   * A job survives a new time limit although slurmctld's EndTime had left it one of 8,000 years.
+   */
+  OVERFLOWED_LIMITS_END_NO_JOBS(Format.V5);
 
   private final Format since;
 

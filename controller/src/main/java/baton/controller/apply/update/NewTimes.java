@@ -78,11 +78,24 @@ final class NewTimes {
   /** The end moves with the limit, so that time spent suspended stays counted. */
   private static Instant newEnd(Change change, Job job, long minutes) {
     long before = job.timeLimitMinutes() == NoVal.INFINITE ? YEAR_MINUTES : job.timeLimitMinutes();
+    if (isOverflowed(before)
+        && !isOverflowed(minutes)
+        && change.follows(JobUpdateRule.OVERFLOWED_LIMITS_END_NO_JOBS)) {
+      before = Math.min(before, Duration.between(job.startTime(), job.endTime()).toMinutes());
+    }
     Instant end =
         minutes == NoVal.INFINITE
             ? change.now().plusSeconds(YEAR_MINUTES * 60)
             : job.endTime().plusSeconds((minutes - before) * 60);
     return end.isBefore(change.now()) ? change.now() : end;
+  }
+
+  /**
+   * slurmctld applies a new EndTime to the number that means UNLIMITED. A job from a takeover may
+   * thus have a limit of 8,000 years that says nothing about its end.
+   */
+  private static boolean isOverflowed(long minutes) {
+    return minutes > NoVal.INFINITE / 2;
   }
 
   private static SlurmError ends(
