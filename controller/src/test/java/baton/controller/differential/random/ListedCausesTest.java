@@ -2893,6 +2893,129 @@ final class ListedCausesTest {
     assertFalse(untried.passAfter(steps, queue + "RUNNING|n1|None"));
   }
 
+  @Test
+  void onlyALimitAfterANewEndExcusesATimeout() throws IOException {
+    String end = "root scontrol update JobId={a} EndTime=now+2750seconds;";
+    String steps = "a = bob sbatch x;" + end + "root scontrol update JobId={a} TimeLimit=30";
+    String timeout = STATES + "TIMEOUT|n1|TimeLimit";
+    String running = STATES + "RUNNING|n1|None";
+    Results killed = new Results("24.11", timeout, running);
+    assertTrue(killed.passAfter(steps));
+    assertFalse(killed.passAfter(steps.replace(end, "")));
+    assertFalse(killed.passAfter(steps.replace("{a} EndTime", "{b} EndTime")));
+    assertFalse(killed.passAfter(steps.replace("TimeLimit=30", "TimeLimit=0")));
+    assertFalse(killed.passAfter(steps.replace("sbatch", "sbatch --time=60")));
+    assertFalse(new Results("24.11", running, timeout).passAfter(steps));
+  }
+
+  @Test
+  void onlyASharedNodeExcusesAnotherEstimateUnderLinear() throws IOException {
+    String estimate = "stderr: sbatch: Job TRIED to start at TIME using %s in partition main";
+    Results moved =
+        new Results(
+            "24.11",
+            estimate.formatted("2 processors on nodes n1"),
+            estimate.formatted("8 processors on nodes n2"));
+    String steps =
+        "conf SelectType=select/linear;conf PartitionName=short OverSubscribe=FORCE:2;"
+            + "a = bob sbatch --partition=short x;bob sbatch --test-only x";
+    String busy = STATES + "RUNNING|n1|None";
+    assertTrue(moved.passAfter(steps, busy));
+    assertFalse(moved.passAfter(steps, STATES + "RUNNING|n3|None"));
+    assertFalse(moved.passAfter(steps.replace("linear", "cons_tres"), busy));
+    assertFalse(moved.passAfter(steps.replace("FORCE:2", "NO"), busy));
+  }
+
+  @Test
+  void aRestartExcusesAllocatedCpusOnlyForAJobThatNeverRan() throws IOException {
+    String steps = "a = bob sbatch x;bob scancel {a};event reconfigure";
+    String cpus = "AllocTRES=cpu=2,billing=2";
+    Results unused = shown("JobState=CANCELLED NodeList=", cpus, "AllocTRES=(null)");
+    assertTrue(unused.passAfter(steps));
+    assertFalse(unused.passAfter(steps.replace("reconfigure", "migrate")));
+    assertFalse(shown("JobState=CANCELLED NodeList=n1", cpus, "AllocTRES=(null)").passAfter(steps));
+  }
+
+  @Test
+  void onlyWaitingComponentsExcuseTheMissingReasonOfACancelledJob() throws IOException {
+    String steps = "b = bob sbatch -n1 : -n2 x;a = bob sbatch x;bob scancel {a}";
+    String queue = STATES + "CANCELLED||None;{b}+1|";
+    String cancelled = "JobState=CANCELLED NodeList=";
+    Results untried = shown(cancelled, "Reason=None", "Reason=Priority");
+    assertTrue(untried.passAfter(steps, queue + "PENDING||Resources"));
+    assertFalse(untried.passAfter(steps, queue + "RUNNING|n1|None"));
+    assertFalse(
+        shown(cancelled, "Reason=None", "Reason=JobHeldUser")
+            .passAfter(steps, queue + "PENDING||Resources"));
+  }
+
+  @Test
+  void theQosOfTheLastPartitionHidesOnlyALimitThatIsSet() throws IOException {
+    String denial = "root scontrol update PartitionName=long DenyQos=normal;";
+    String steps =
+        "conf AccountingStorageEnforce=limits;"
+            + denial
+            + "root sacctmgr -i modify user alice set MaxTRESMinsPerJob=cpu=25;"
+            + "a = alice sbatch --partition=short,long x";
+    String excluded = "Job's QOS not permitted to use this partition (long denies normal)";
+    Results limit = reasons(excluded, "AssocMaxCpuMinutesPerJobLimit");
+    assertTrue(limit.passAfter(steps));
+    assertFalse(limit.passAfter(steps.replace("MaxTRESMinsPerJob", "GrpTRES")));
+    assertFalse(limit.passAfter(steps.replace("short,long", "long")));
+    assertFalse(limit.passAfter(steps.replace(denial, denial + denial.replace("long", "short"))));
+    assertFalse(reasons(excluded, "AssocGrpCpuLimit").passAfter(steps));
+
+    String immediate = steps + ";alice salloc --immediate x";
+    String behind =
+        "salloc: error: Immediate execution impossible, insufficient priority;exit code 1";
+    String queue = STATES + "PENDING||";
+    assertTrue(new Results("24.11", behind, BEYOND_LIMIT).passAfter(immediate, queue + excluded));
+    assertFalse(
+        new Results("24.11", behind, BEYOND_LIMIT).passAfter(immediate, queue + "Resources"));
+    assertFalse(new Results("24.11", behind, GRANTED).passAfter(immediate, queue + excluded));
+  }
+
+  @Test
+  void aMigrationExcusesAnotherPartitionOnlyForAnUntriedJob() throws IOException {
+    String steps =
+        "conf PartitionName=main MaxTime=30;conf PartitionName=short OverSubscribe=EXCLUSIVE;"
+            + "a = bob sbatch --hold x;root scontrol update JobId={a} Partition=main,short;"
+            + "event migrate";
+    String held = "JobState=PENDING Partition=short,main Reason=JobHeldUser";
+    String theirs = "TimeLimit=00:30:00 OverSubscribe=OK";
+    String ours = "TimeLimit=UNLIMITED OverSubscribe=NO";
+    Results first = shown(held, theirs, ours);
+    assertTrue(first.passAfter(steps));
+    assertFalse(first.passAfter(steps.replace(";event migrate", "")));
+    assertFalse(first.passAfter(steps.replace("--hold", "--hold --time=30")));
+    assertFalse(shown(held.replace("JobHeldUser", "Resources"), theirs, ours).passAfter(steps));
+    assertFalse(shown(held.replace("short,main", "short"), theirs, ours).passAfter(steps));
+  }
+
+  @Test
+  void savedStateExcusesOnlyTheDefaultMemoryOfAnUntriedJob() throws IOException {
+    String submitted =
+        "conf PartitionName=main DefMemPerCPU=200;"
+            + "a = bob sbatch --begin=now+1hour --partition=long,main x;";
+    String migrated = submitted + "event migrate;bob scontrol release {a}";
+    String deferred = "JobState=PENDING Partition=long,main Reason=BeginTime";
+    String theirs = "MinMemoryCPU=200M";
+    String ours = "MinMemoryNode=500M";
+    Results other = shown(deferred, theirs, ours);
+    assertTrue(other.passAfter(migrated));
+    assertTrue(other.passAfter(submitted + "event reconfigure"));
+    assertFalse(other.passAfter(submitted + "event migrate"));
+    assertFalse(other.passAfter(submitted + "bob scontrol release {a}"));
+    assertFalse(other.passAfter(migrated.replace("sbatch", "sbatch --mem-per-cpu=200")));
+    assertFalse(shown(deferred.replace("BeginTime", "Priority"), theirs, ours).passAfter(migrated));
+  }
+
+  /** {@code scontrol show job}, with the fields on which both sides agree. */
+  private static Results shown(String agreed, String theirs, String ours) {
+    String job = "JobId={a} %s " + agreed;
+    return new Results("24.11", job.formatted(theirs), job.formatted(ours));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
