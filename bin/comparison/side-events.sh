@@ -208,12 +208,7 @@ event_migrate() {
   [ "$controller" != slurmctld ] || return 0
   local deleted partition
   deleted=$(deleted_partitions)
-  if ! migrate handback start controller1-slurmctld "$release" 2>"$dir/run/handback.err"; then
-    # This refusal is deliberate and changes nothing, so the session goes on without a migration.
-    grep -q 'at the end of its grace time' "$dir/run/handback.err" && return 0
-    cat "$dir/run/handback.err" >&2
-    return 1
-  fi
+  migrate handback start controller1-slurmctld "$release"
   await_nodes
   require_slurmctld
   migrate takeover stop controller1-slurmctld
