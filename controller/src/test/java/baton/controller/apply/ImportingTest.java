@@ -249,6 +249,19 @@ class ImportingTest {
     assertEquals(cluster.now().plusSeconds(1800), cluster.job(job).endTime());
   }
 
+  @Test
+  void anOverflowedLimitLetsNoOwnerExtendAJob() {
+    take(0, jobs(running(7, "n1").timeLimitMinutes(NoVal.INFINITE - 365 * 24 * 60 + 100)));
+    take(1, last());
+    JobId job = JobId.of(7);
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED),
+        cluster.update(Fixture.ALICE, job, JobChanges.builder().timeLimitMinutes(1000)));
+    assertEquals(
+        Reply.ACCEPTED,
+        cluster.update(Fixture.ALICE, job, JobChanges.builder().timeLimitMinutes(30)));
+  }
+
   private Job.Builder running(int id, String node) {
     return waiting(id)
         .state(JobState.RUNNING)

@@ -21,6 +21,9 @@ import java.time.Instant;
 final class NewTimes {
   private static final long YEAR_MINUTES = 365L * 24 * 60;
 
+  /** Nobody means a longer limit. */
+  private static final long OVERFLOWED_MINUTES = NoVal.INFINITE / 2;
+
   private NewTimes() {}
 
   static SlurmError change(
@@ -50,7 +53,7 @@ final class NewTimes {
       Partition partition = change.partition(there.partition());
       boolean within =
           JobLifecycle.isPending(job) && partition != null && partition.maxTimeMinutes() >= asked;
-      if (!caller.may(Permission.FAVOUR_JOBS) && job.timeLimitMinutes() <= asked && !within) {
+      if (!caller.may(Permission.FAVOUR_JOBS) && oldLimit(change, job, asked) <= asked && !within) {
         return SlurmError.ESLURM_ACCESS_DENIED;
       }
       long least =
@@ -77,12 +80,8 @@ final class NewTimes {
 
   /** The end moves with the limit, so that time spent suspended stays counted. */
   private static Instant newEnd(Change change, Job job, long minutes) {
-    long before = job.timeLimitMinutes() == NoVal.INFINITE ? YEAR_MINUTES : job.timeLimitMinutes();
-    if (isOverflowed(before)
-        && !isOverflowed(minutes)
-        && change.follows(JobUpdateRule.OVERFLOWED_LIMITS_END_NO_JOBS)) {
-      before = Math.min(before, Duration.between(job.startTime(), job.endTime()).toMinutes());
-    }
+    long before =
+        job.timeLimitMinutes() == NoVal.INFINITE ? YEAR_MINUTES : oldLimit(change, job, minutes);
     Instant end =
         minutes == NoVal.INFINITE
             ? change.now().plusSeconds(YEAR_MINUTES * 60)
@@ -91,11 +90,20 @@ final class NewTimes {
   }
 
   /**
-   * slurmctld applies a new EndTime to the number that means UNLIMITED. A job from a takeover may
-   * thus have a limit of 8,000 years that says nothing about its end.
+   * The limit with which a new one is compared. slurmctld applies a new EndTime to the number that
+   * means UNLIMITED, so a job from a takeover may have 8,000 years that say nothing about its end.
    */
-  private static boolean isOverflowed(long minutes) {
-    return minutes > NoVal.INFINITE / 2;
+  private static long oldLimit(Change change, Job job, long asked) {
+    long stored = job.timeLimitMinutes();
+    boolean isMisleading =
+        stored > OVERFLOWED_MINUTES
+            && stored < NoVal.NO_VAL
+            && asked <= OVERFLOWED_MINUTES
+            && JobLifecycle.isActive(job)
+            && change.follows(JobUpdateRule.OVERFLOWED_LIMITS_END_NO_JOBS);
+    return isMisleading
+        ? Math.min(stored, Duration.between(job.startTime(), job.endTime()).toMinutes())
+        : stored;
   }
 
   private static SlurmError ends(
