@@ -184,11 +184,10 @@ public final class PartitionFacts {
       boolean isAll = ALL.equalsIgnoreCase(saved.nodes());
       boolean isList = !isAll && !among.namesSets(saved.nodes());
       // a list takes no later nodes, so it differs from a set that has the same ones now
-      boolean isOtherKind = configured.nodeSets() == null ? isAll : isList;
-      if (isOtherKind || !members.equals(configured.members())) {
+      if (!isList || configured.nodeSets() != null || !members.equals(configured.members())) {
         partition
             .nodes(Conversion.TEXT.read(isList ? saved.nodes() : Conversion.ranged(members)))
-            .nodeSets(isAll ? ALL : null)
+            .nodeSets(isList ? null : isAll ? ALL : saved.nodes())
             .members(members);
       }
     }

@@ -110,6 +110,12 @@ final class PartitionFactsTest {
   }
 
   @Test
+  void aSetFromScontrolStaysASet() {
+    ClusterState state = taken(saved("main", "slowones"));
+    assertEquals("slowones", state.partitions().require(PartitionName.of("main")).nodeSets());
+  }
+
+  @Test
   void allNodesAreShownByTheirNames() {
     Partition all = taken(saved("byhand", "ALL")).partitions().require(PartitionName.of("byhand"));
     assertEquals("n[1-4]", all.nodes());
