@@ -157,7 +157,8 @@ public final class Deadlines {
           if (isResumed(node, change.now())) {
             resumed.add(node);
           } else if (isSilent(change.config(), node, change.now())
-              && !(isWaking(node) && change.follows(NodeRule.WAKING_NODES_MAY_BE_SILENT))) {
+              && !(isWaking(node) && change.follows(NodeRule.WAKING_NODES_MAY_BE_SILENT))
+              && !(isInvalid(node) && change.follows(NodeRule.INVALID_NODES_MAY_BE_SILENT))) {
             silent.add(node.name());
           }
         });
@@ -204,12 +205,18 @@ public final class Deadlines {
 
   /** True if a silent node is due to be taken down at {@code now}, or another to be resumed. */
   public static boolean isDue(ClusterConfig config, Node node, Instant now) {
-    return isResumed(node, now) || (isSilent(config, node, now) && !isWaking(node));
+    return isResumed(node, now)
+        || (isSilent(config, node, now) && !isWaking(node) && !isInvalid(node));
   }
 
   /** ResumeTimeout says how long it may take. It was last heard before it was powered down. */
   private static boolean isWaking(Node node) {
     return NodeLifecycle.has(node, NodeFlag.POWERING_UP);
+  }
+
+  /** Its slurmd may be stopped for the repair, and slurmctld lets its jobs run meanwhile. */
+  private static boolean isInvalid(Node node) {
+    return NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION);
   }
 
   /**

@@ -226,7 +226,10 @@ public enum NodeRule implements FormatRule {
   NEW_STATES_IN_THE_FILE_APPLY(Format.V5),
 
   /** Before 23.11, a reconfiguration that lacks a busy or reserved node is refused. */
-  RECONFIGURATIONS_MAY_KEEP_BUSY_NODES(Format.V5);
+  RECONFIGURATIONS_MAY_KEEP_BUSY_NODES(Format.V5),
+
+  /** A node whose registration was invalid does not go down for its silence. */
+  INVALID_NODES_MAY_BE_SILENT(Format.V5);
 
   private final Format since;
 

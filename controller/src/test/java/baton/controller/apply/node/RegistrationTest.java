@@ -1,10 +1,15 @@
 package baton.controller.apply.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Deadlines;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.TimePassed;
+import baton.controller.model.Format;
+import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -13,6 +18,7 @@ import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -80,6 +86,23 @@ final class RegistrationTest {
     assertEquals(NodeState.IDLE, node().baseState());
     cluster.register(N1, threads(2, 2, 2));
     assertEquals(NodeFlag.DRAIN.bit(), node().flags(), "that is for an administrator to take away");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V4, NODE_FAIL", "V5, RUNNING"})
+  void aJobOutlivesTheSilenceOfAnInvalidNode(Format format, JobState expected) {
+    Fixture site = Fixture.withNodes(1, format);
+    site.configure(config -> config.slurmdTimeoutSeconds(300));
+    JobId id = site.accepted(Fixture.batch().requeue(false));
+    site.schedule();
+    site.register(N1, told -> told.realMemoryMiB(900));
+    site.pass(100);
+    site.apply(Fixture.silent(site.now(), site.now(), N1));
+    site.pass(600);
+    Node invalid = site.state().nodes().require(N1);
+    assertFalse(Deadlines.isDue(site.state().config(), invalid, site.now()));
+    site.apply(TimePassed.builder().time(site.now()).build());
+    assertEquals(expected, site.job(id).state());
   }
 
   @Test
