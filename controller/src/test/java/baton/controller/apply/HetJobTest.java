@@ -652,13 +652,15 @@ class HetJobTest {
     assertEquals(2, owedSignals());
   }
 
-  @Test
-  void aStepIsKilledInAllComponents() {
+  /** 991 is what the MPI plugins of 26.05 send for an abort. */
+  @ParameterizedTest
+  @ValueSource(ints = {9, 991})
+  void aStepIsKilledInAllComponents(int signal) {
     JobId leader = submitted(1, 1);
     cluster.schedule();
     long step = step(leader, NoVal.NO_VAL, 0);
     step(JobId.of(leader.value() + 1), step, 1);
-    cluster.apply(kill(leader).toBuilder().stepId(step).build());
+    cluster.apply(kill(leader).toBuilder().stepId(step).signal(signal).build());
     assertEquals(2, owedSignals());
   }
 

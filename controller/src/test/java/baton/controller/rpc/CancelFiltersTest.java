@@ -1,9 +1,11 @@
 package baton.controller.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -11,6 +13,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobIdMessage;
 import baton.protocol.message.JobStepKill;
@@ -18,14 +21,21 @@ import baton.protocol.message.KillJobs;
 import baton.protocol.message.KillJobsResponse;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.StepId;
+import baton.protocol.message.SuspendJob;
 import baton.protocol.net.server.Answer;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which jobs {@code scancel --ctld} and a SLUID mean. */
 final class CancelFiltersTest {
@@ -51,13 +61,123 @@ final class CancelFiltersTest {
     controller.apply(Scheduler.plan(controller.state(), now, Budget.unlimited()).toCommand(now));
   }
 
-  private void send(int signal, KillJobs.Builder asked) {
+  private Answer send(int signal, KillJobs.Builder asked) {
     KillJobs request = asked.state(ANY_STATE).signal(signal).build();
-    controller.ask(Release.NEWEST, MessageType.REQUEST_KILL_JOBS, request, OWNER);
+    return controller.ask(Release.NEWEST, MessageType.REQUEST_KILL_JOBS, request, OWNER);
+  }
+
+  private static KillJobs.Builder mine() {
+    return KillJobs.builder().userName("alice").userId(Uid.of(OWNER));
+  }
+
+  private void start(JobRequest.Builder request) {
+    controller.apply(submission(request));
+    Instant now = controller.now();
+    controller.apply(Scheduler.plan(controller.state(), now, Budget.unlimited()).toCommand(now));
+  }
+
+  private void assertRefused(SlurmError error, Answer answer) {
+    assertEquals(Answer.returnCode(error), answer);
+    assertEquals(JobState.RUNNING, job(1).state());
   }
 
   private Job job(int id) {
     return controller.state().jobs().require(JobId.of(id));
+  }
+
+  static Stream<KillJobs.Builder> emptyFilters() {
+    return Stream.of(
+        mine().account(""),
+        mine().jobName(""),
+        mine().partition(""),
+        mine().qos(""),
+        mine().reservation(""),
+        mine().nodeList(""),
+        mine().wckey(""));
+  }
+
+  @ParameterizedTest
+  @MethodSource("emptyFilters")
+  void anEmptyFilterMatchesNoJob(KillJobs.Builder asked) {
+    start(Fixture.batch());
+    send(SIGKILL, asked);
+    assertEquals(JobState.RUNNING, job(1).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"now, CANCELLED", "later, RUNNING"})
+  void aRunningJobIsOnlyInTheReservationThatItUses(String filter, JobState expected) {
+    reserve("later", controller.now().plusSeconds(9000));
+    reserve("now", controller.now());
+    start(Fixture.batch().userName("alice").timeLimitMinutes(5).reservation("later,now"));
+    send(SIGKILL, KillJobs.builder().reservation(filter));
+    assertEquals(expected, job(1).state());
+  }
+
+  private void reserve(String name, Instant start) {
+    ReservationChanges.Builder wanted =
+        ReservationChanges.builder()
+            .name(name)
+            .start(start)
+            .durationMinutes(60)
+            .nodes("n1")
+            .users("alice");
+    controller.apply(Fixture.creation(controller.now(), wanted.build()));
+  }
+
+  @Test
+  void aRequestNeedsAnIdOrAFilter() {
+    start(Fixture.batch());
+    assertRefused(SlurmError.ESLURM_SIGNAL_JOBS_INVALID, send(SIGKILL, KillJobs.builder()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1_*", "2_[1-5000]"})
+  void invalidTasksRefuseTheWholeRequest(String id) {
+    start(Fixture.batch());
+    assertRefused(
+        SlurmError.ESLURM_INVALID_JOB_ARRAY_ID_NON_NUMERIC,
+        send(SIGKILL, KillJobs.builder().jobIds(List.of("1", id))));
+  }
+
+  @Test
+  void anAdminCommentNeedsAnAdministrator() {
+    start(Fixture.batch());
+    assertRefused(SlurmError.ESLURM_USER_ID_MISSING, send(SIGKILL, mine().adminComment("why")));
+  }
+
+  @Test
+  void aSiblingInAnotherClusterIsNotTheJob() {
+    start(Fixture.batch());
+    JobStepKill kill =
+        JobStepKill.builder()
+            .stepId(StepId.builder().jobId(JobId.of(NoVal.NO_VAL)).stepId(NoVal.NO_VAL).build())
+            .jobIdString("1")
+            .sibling("other")
+            .signal(SIGKILL)
+            .build();
+    assertRefused(
+        SlurmError.ESLURM_JOB_NOT_FEDERATED,
+        controller.ask(Release.NEWEST, MessageType.REQUEST_KILL_JOB, kill, OWNER));
+  }
+
+  @Test
+  void anUpdateByTheLeadersSluidChangesNoOtherComponent() {
+    startPair();
+    JobDescription update =
+        JobDescription.builder().jobIdString(job(1).sluid().text()).comment("why").build();
+    controller.ask(Release.NEWEST, MessageType.REQUEST_UPDATE_JOB, update, OWNER);
+    assertEquals("why", job(1).request().comment());
+    assertNull(job(2).request().comment());
+  }
+
+  @Test
+  void aSuspensionBySluidSparesTheRestOfTheArray() {
+    start(Fixture.batch().arrayIndexes("0-1"));
+    SuspendJob suspend = SuspendJob.builder().jobIdString(job(1).sluid().text()).build();
+    controller.ask(Release.NEWEST, MessageType.REQUEST_SUSPEND, suspend, 0);
+    assertEquals(JobState.SUSPENDED, job(1).state());
+    assertEquals(JobState.RUNNING, job(2).state());
   }
 
   @Test
@@ -103,7 +223,7 @@ final class CancelFiltersTest {
   @Test
   void eachComponentOnce() {
     startPair();
-    send(SIGUSR1, KillJobs.builder());
+    send(SIGUSR1, mine());
     assertEquals(
         List.of(JobId.of(1), JobId.of(2)),
         controller.state().effects().values().stream()
@@ -143,7 +263,7 @@ final class CancelFiltersTest {
     controller.apply(submission(Fixture.batch().arrayIndexes("0-99")));
     controller.keepPlanning();
 
-    send(SIGKILL, KillJobs.builder());
+    send(SIGKILL, mine());
 
     assertTrue(controller.state().jobs().size() > 1, "tasks have started");
     controller
@@ -160,7 +280,7 @@ final class CancelFiltersTest {
     controller.apply(submission(Fixture.batch().dependency("afterany:2")));
     controller.keepPlanning();
 
-    send(SIGKILL, KillJobs.builder());
+    send(SIGKILL, mine());
 
     assertEquals(JobState.CANCELLED, job(3).state());
     assertEquals(List.of(), job(3).allocation());

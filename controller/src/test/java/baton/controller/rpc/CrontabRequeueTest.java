@@ -1,5 +1,6 @@
 package baton.controller.rpc;
 
+import baton.protocol.message.KillJobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
@@ -51,6 +52,16 @@ final class CrontabRequeueTest {
             .flags(flags)
             .build();
     controller.ask(client, MessageType.REQUEST_KILL_JOB, kill, 0);
+    assertEquals(state, controller.state().jobs().require(JobId.of(1)).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, CANCELLED", "0x200, PENDING"})
+  void theOlderMarkAlsoHoldsForScancelCtld(int flags, JobState state) {
+    install("24.05", "enable,explicit_scancel");
+    KillJobs kill =
+        KillJobs.builder().jobIds(List.of("1")).state(12).signal(9).flags(flags).build();
+    controller.ask(Release.V23_11, MessageType.REQUEST_KILL_JOBS, kill, 0);
     assertEquals(state, controller.state().jobs().require(JobId.of(1)).state());
   }
 

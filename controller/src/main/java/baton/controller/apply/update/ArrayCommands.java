@@ -259,7 +259,8 @@ public final class ArrayCommands {
       if (named != null && HetGroups.isComponent(named)) {
         return Reply.rejected(SlurmError.ESLURM_NOT_WHOLE_HET_JOB);
       }
-      return ArrayRecords.isArray(change, id) ? all(change, id, one) : one.apply(id);
+      boolean whole = !command.alone() && ArrayRecords.isArray(change, id);
+      return whole ? all(change, id, one) : one.apply(id);
     }
     BitSet tasks = ArrayRecords.tasks(change, command.arrayTasks());
     return tasks == null

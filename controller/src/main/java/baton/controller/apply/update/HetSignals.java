@@ -18,6 +18,9 @@ import baton.protocol.type.NoVal;
  */
 final class HetSignals {
 
+  /** Slurm's own signal that ends a step. From 26.05, the MPI plugins send it when a rank aborts. */
+  private static final int SIG_TERM_KILL = 991;
+
   private HetSignals() {}
 
   /** Accepted if it reaches any component; otherwise the reply for the leader stands. */
@@ -40,7 +43,7 @@ final class HetSignals {
   /** A step is killed in all components that have it, and gets other signals in one. */
   private static boolean reaches(Change change, SignalJob command, Job component) {
     return command.stepId() == NoVal.NO_VAL
-        || (command.signal() == SIGKILL
+        || ((command.signal() == SIGKILL || command.signal() == SIG_TERM_KILL)
             && change.stepsOf(component.id()).stream()
                 .anyMatch(step -> step.stepId() == command.stepId()));
   }

@@ -64,6 +64,7 @@ public final class JobControlHandlers {
             .caller(RequestAuthorization.caller(request, state))
             .jobId(target.get().jobId())
             .arrayTasks(target.get().arrayTasks())
+            .alone(target.get().alone())
             .resume(asked.operation() == RESUME)
             .build();
     return context.commands().submit(command).thenApply(Replies::done);

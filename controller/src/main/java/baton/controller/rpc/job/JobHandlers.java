@@ -131,6 +131,11 @@ public final class JobHandlers {
       return Replies.refusedNow(SlurmError.ESLURM_ALREADY_DONE);
     }
     Job named = state.jobs().get(target.get().jobId()).orElse(null);
+    if (request.type() == MessageType.REQUEST_KILL_JOB && asked.sibling() != null) {
+      // The request means only the job's copy in another cluster of a federation.
+      return Replies.refusedNow(
+          named == null ? SlurmError.ESLURM_INVALID_JOB_ID : SlurmError.ESLURM_JOB_NOT_FEDERATED);
+    }
     // An update takes 12+0 for plain job 12, but a signal does not.
     if (JobTarget.namesComponent(asked.jobIdString())
         && !HetGroups.isComponent(named)
@@ -145,7 +150,7 @@ public final class JobHandlers {
             .arrayTasks(target.get().arrayTasks())
             .stepId(asked.stepId().stepId())
             .signal(asked.signal())
-            .flags(killFlags(request, asked, named))
+            .flags(killFlags(request, asked.flags(), named))
             .sibling(asked.sibling());
     boolean alone = target.get().alone() || (asked.flags() & KillFlag.ARRAY_TASK.bit()) != 0;
     boolean isPerson =
@@ -157,13 +162,13 @@ public final class JobHandlers {
   }
 
   /** The flags as the newest scancel would send them. An older one has no flag for --cron. */
-  private static int killFlags(Request request, JobStepKill asked, Job named) {
+  static int killFlags(Request request, int flags, Job named) {
     boolean meansCron =
         named != null
             && Cron.isOf(named)
             && Behaviour.SCANCEL_MARKS_MISSING_CRON.in(request.release())
-            && !KillFlag.NO_CRON.isIn(asked.flags());
-    return meansCron ? asked.flags() | KillFlag.CRON.bit() : asked.flags();
+            && !KillFlag.NO_CRON.isIn(flags);
+    return meansCron ? flags | KillFlag.CRON.bit() : flags;
   }
 
   private CompletionStage<Answer> kill(SignalJob command) {
@@ -197,7 +202,7 @@ public final class JobHandlers {
       return Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
     }
     Uid user = namesUser ? asked.userId() : request.caller().uid();
-    Optional<JobTarget> target = JobTarget.of(state, asked.jobId(), asked.jobIdString());
+    Optional<JobTarget> target = JobTarget.ofUpdate(state, asked.jobId(), asked.jobIdString());
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }

@@ -50,6 +50,14 @@ record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
         .findFirst();
   }
 
+  /** As {@link #of}, but the SLUID of a leader does not stand for the other components. */
+  static Optional<JobTarget> ofUpdate(ClusterState state, JobId number, String text) {
+    Optional<JobTarget> target = of(state, number, text);
+    return text == null || Sluid.parse(text).isNone()
+        ? target
+        : target.map(named -> new JobTarget(named.jobId(), null, true));
+  }
+
   /** True if the text names a component, such as {@code 12+0}. */
   static boolean namesComponent(String text) {
     return text != null && COMPONENT.matcher(text.trim()).matches();

@@ -1,5 +1,8 @@
 package baton.controller.rpc.job;
 
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.access.Access;
 import static baton.controller.model.job.SignalNumbers.SIGKILL;
 
 import baton.controller.apply.change.HetJobRule;
@@ -49,15 +52,10 @@ import java.util.stream.Collectors;
  * <p>Source of the behaviour: 23.11-26.05 src/slurmctld/job_mgr.c.
  */
 public final class KillJobsHandlers {
-  private static final long ANY_STATE = 12;
-
   /**
    * Records that a request may name beyond those there are: each mention of an array counts all.
    */
   private static final int MOST_SURPLUS = 100_000;
-
-  /** Of a filter in the answer, which repeats it for each record. */
-  private static final int QUOTED_LENGTH = 256;
 
   /**
    * What becomes of a record.
@@ -82,11 +80,15 @@ public final class KillJobsHandlers {
   private CompletionStage<Answer> kill(Request request) {
     KillJobs asked = (KillJobs) request.body();
     ClusterState state = context.snapshots().current();
-    Set<String> nodes = nodes(asked.nodeList());
+    KillFilter filter = new KillFilter(asked);
+    SlurmError refusal = refusal(state, context.access(request), asked, filter);
+    if (refusal != null) {
+      return Replies.refusedNow(refusal);
+    }
     List<TargetCheck> verdicts = new ArrayList<>();
     if (asked.jobIds().isEmpty()) {
       for (Job job : state.jobs().values()) {
-        if (isLive(job) && matches(state, asked, nodes, job)) {
+        if (isLive(job) && filter.matches(state, job)) {
           verdicts.add(new TargetCheck(KillTargets.of(job), null, ""));
         }
       }
@@ -94,9 +96,9 @@ public final class KillJobsHandlers {
     for (String text : asked.jobIds()) {
       JobTarget named = JobTarget.of(state, JobId.of(0), text).orElse(JobTarget.NOBODY);
       for (KillTargets.Target target : KillTargets.of(state, named)) {
-        SlurmError unfit = unfit(state, asked, nodes, target.job());
+        SlurmError unfit = unfit(state, filter, target.job());
         boolean other = unfit == SlurmError.ESLURM_JOB_SIGNAL_FAILED;
-        String why = other ? mismatch(state, asked, nodes, target.job()) + ": " : "";
+        String why = other ? filter.mismatch(state, target.job()) + ": " : "";
         verdicts.add(new TargetCheck(target, unfit, why));
       }
       if (verdicts.size() > state.jobs().size() + MOST_SURPLUS) {
@@ -107,7 +109,7 @@ public final class KillJobsHandlers {
       dropFollowers(verdicts);
     }
     Caller caller = RequestAuthorization.caller(request, state);
-    Function<KillTargets.Target, Command> signal = target -> signal(asked, caller, target);
+    Function<KillTargets.Target, Command> signal = target -> signal(request, caller, target);
     List<KillTargets.Target> targets =
         verdicts.stream()
             .filter(one -> one.unfit() == null)
@@ -120,6 +122,31 @@ public final class KillJobsHandlers {
             replies -> answer(verdicts, targets, replies, KillFlag.VERBOSE.isIn(asked.flags())))
         .thenCompose(answer ->
             commands.submit(escaped(asked, targets), signal).thenApply(replies -> answer));
+  }
+
+  /** The error for the whole request, which then signals no job; null for none. */
+  private static SlurmError refusal(
+      ClusterState state, Access caller, KillJobs asked, KillFilter filter) {
+    if (asked.adminComment() != null && !caller.may(Permission.ADMINISTER_JOBS)) {
+      return SlurmError.ESLURM_USER_ID_MISSING;
+    }
+    if (asked.jobIds().isEmpty() && filter.isMissing()) {
+      // slurmrestd sends this for an empty list of jobs
+      return SlurmError.ESLURM_SIGNAL_JOBS_INVALID;
+    }
+    return asked.jobIds().stream().anyMatch(text -> hasInvalidTasks(state, text))
+        ? SlurmError.ESLURM_INVALID_JOB_ARRAY_ID_NON_NUMERIC
+        : null;
+  }
+
+  /** Unlike other requests, this one takes no star. Its lists must stay below MaxArraySize. */
+  private static boolean hasInvalidTasks(ClusterState state, String text) {
+    if (text == null || !text.endsWith("]")) {
+      return text != null && text.endsWith("_*");
+    }
+    return JobTarget.ofWhole(state, JobId.of(0), text)
+        .map(named -> JobArrays.tasks(named.arrayTasks(), state.config().maxArraySize()))
+        .isEmpty();
   }
 
   /**
@@ -169,17 +196,18 @@ public final class KillJobsHandlers {
   }
 
   /** Why a record that was named is left alone; null if it is signalled. */
-  private static SlurmError unfit(ClusterState state, KillJobs asked, Set<String> nodes, Job job) {
+  private static SlurmError unfit(ClusterState state, KillFilter filter, Job job) {
     if (job == null) {
       return SlurmError.ESLURM_INVALID_JOB_ID;
     }
     if (!isLive(job)) {
       return SlurmError.ESLURM_ALREADY_DONE;
     }
-    return matches(state, asked, nodes, job) ? null : SlurmError.ESLURM_JOB_SIGNAL_FAILED;
+    return filter.matches(state, job) ? null : SlurmError.ESLURM_JOB_SIGNAL_FAILED;
   }
 
-  private SignalJob signal(KillJobs asked, Caller caller, KillTargets.Target target) {
+  private SignalJob signal(Request request, Caller caller, KillTargets.Target target) {
+ KillJobs asked = (KillJobs) request.body();
     return SignalJob.builder()
         .time(context.now())
         .caller(caller)
@@ -187,7 +215,7 @@ public final class KillJobsHandlers {
         .arrayTasks(target.tasks())
         .alone(target.tasks() == null)
         .signal(asked.signal())
-        .flags(asked.flags())
+        .flags(JobHandlers.killFlags(request, asked.flags(), target.job()))
         .build();
   }
 
@@ -212,109 +240,5 @@ public final class KillJobsHandlers {
     return job.state() == JobState.PENDING
         || job.state() == JobState.RUNNING
         || job.state() == JobState.SUSPENDED;
-  }
-
-  private static boolean matches(ClusterState state, KillJobs asked, Set<String> nodes, Job job) {
-    return mismatch(state, asked, nodes, job) == null;
-  }
-
-  /** What of a job is not as asked, in slurmctld's words; null if all is. */
-  private static String mismatch(ClusterState state, KillJobs asked, Set<String> nodes, Job job) {
-    JobRequest request = job.request();
-    if (!same(asked.account(), request.account())) {
-      return differs("account", request.account(), asked.account());
-    }
-    if (!same(asked.jobName(), request.name())) {
-      return differs("name", request.name(), asked.jobName());
-    }
-    String partitions = partitions(job);
-    if (!among(asked.partition(), partitions)) {
-      return lacks("partition", partitions, asked.partition());
-    }
-    String qos = JobQos.name(state, job);
-    if (!same(asked.qos(), qos)) {
-      return differs("qos", qos == null ? "NULL" : qos, asked.qos());
-    }
-    if (!among(asked.reservation(), request.reservation())) {
-      return lacks("reservation", request.reservation(), asked.reservation());
-    }
-    if (asked.state() != ANY_STATE && asked.state() != job.state().value()) {
-      return differs("state", job.state().name(), stateName(asked.state()));
-    }
-    if (asked.userName() != null && !asked.userId().equals(request.userId())) {
-      return differs("user id", request.userId().toString(), asked.userId().toString());
-    }
-    if (!onNodes(nodes, job)) {
-      return job.allocation().isEmpty()
-          ? "Job does not have nodes but filter has nodes " + quoted(asked.nodeList())
-          : "Job nodes do not intersect with filter nodes " + quoted(asked.nodeList());
-    }
-    // a star marks a key that the job has by default
-    return same(asked.wckey(), request.wckey()) || ("*" + asked.wckey()).equals(request.wckey())
-        ? null
-        : differs("wckey", request.wckey(), asked.wckey());
-  }
-
-  private static String differs(String what, String has, String asked) {
-    return "Job "
-        + what
-        + " "
-        + (has == null ? "(null)" : has)
-        + " != filter "
-        + what
-        + " "
-        + quoted(asked);
-  }
-
-  private static String lacks(String what, String has, String asked) {
-    String of = has == null ? "(null)" : has;
-    return "Job " + what + " " + of + " does not include filter " + what + " " + quoted(asked);
-  }
-
-  private static String quoted(String filter) {
-    return filter.length() > QUOTED_LENGTH ? filter.substring(0, QUOTED_LENGTH) + "..." : filter;
-  }
-
-  private static String stateName(long state) {
-    for (JobState known : JobState.values()) {
-      if (known.value() == state) {
-        return known.name();
-      }
-    }
-    return "?";
-  }
-
-  /** A job that waits is in all partitions that it asked for. */
-  private static String partitions(Job job) {
-    return job.state() == JobState.PENDING && job.request().partitions().size() > 1
-        ? job.request().partitions().stream()
-            .map(PartitionName::value)
-            .collect(Collectors.joining(","))
-        : job.partition().value();
-  }
-
-  private static boolean among(String asked, String list) {
-    return same(asked, list) || (list != null && List.of(list.split(",", -1)).contains(asked));
-  }
-
-  private static boolean same(String asked, String of) {
-    return asked == null || asked.isEmpty() || asked.equals(of);
-  }
-
-  /** The nodes of a filter; null if there is no filter, none if it cannot be read. */
-  private static Set<String> nodes(String list) {
-    try {
-      return list == null || list.isEmpty() ? null : new HashSet<>(HostList.parse(list).hosts());
-    } catch (HostListException notAList) {
-      return Set.of();
-    }
-  }
-
-  private static boolean onNodes(Set<String> nodes, Job job) {
-    return nodes == null
-        || (!job.allocation().isEmpty()
-            && job.allocation().get(0).nodes().stream()
-                .map(NodeAllocation::node)
-                .anyMatch(node -> nodes.contains(node.value())));
   }
 }
