@@ -2237,6 +2237,17 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aGrpWallAboveMaxTimeExcusesOnlyAnImmediateStartWithoutTime() throws IOException {
+    String steps =
+        "conf AccountingStorageEnforce=limits;conf PartitionName=main MaxTime=60;"
+            + "root sacctmgr -i modify qos shared set GrpWall=5000000;"
+            + "root sacctmgr -i modify user bob set MaxWall=10;a = bob salloc --immediate %s";
+    Results results = new Results("22.05", PARTITION_REFUSES, GRANTED);
+    assertTrue(results.passAfter(steps.formatted("--no-shell")));
+    assertFalse(results.passAfter(steps.formatted("--time=90")));
+  }
+
+  @Test
   void onlyAnAssociationsMaxWallExcusesAStartBelowGrpWall() throws IOException {
     String steps =
         "conf AccountingStorageEnforce=limits;root sacctmgr -i modify qos shared set GrpWall=5000000;"
