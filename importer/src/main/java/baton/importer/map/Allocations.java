@@ -8,6 +8,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.ShareMode.NodeRequirement;
 import baton.controller.model.resource.Resources;
+import baton.importer.state.SavedAllocation;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedJob;
 import baton.protocol.type.NoVal;
@@ -30,7 +31,9 @@ final class Allocations {
    */
   static List<Allocation> of(SavedJob saved, NodeOrder order, SavedGres gres) {
     JobResources held = saved.resources();
-    if (held.nodeCount() == NoVal.NO_VAL || held.nodeCount() == 0) {
+    if (held.nodeCount() == NoVal.NO_VAL
+        || held.nodeCount() == 0
+        || SavedAllocation.isAbsent(saved)) {
       return List.of();
     }
     List<NodeName> names = NodeTable.nodes(held.nodeList(), order);

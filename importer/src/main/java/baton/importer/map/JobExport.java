@@ -36,6 +36,7 @@ import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.step.StepManagers;
 import baton.controller.rules.tres.OriginalRequest;
+import baton.importer.state.SavedAllocation;
 import baton.protocol.error.SlurmError;
 import baton.protocol.state.SavedArray;
 import baton.protocol.state.SavedJob;
@@ -199,7 +200,8 @@ final class JobExport {
     return of(job, was, false);
   }
 
-  private SavedJob of(Job job, SavedJob was, boolean own) {
+  private SavedJob of(Job job, SavedJob record, boolean own) {
+    SavedJob was = withoutTrialSelection(record);
     Job now = settled(state, job);
     SavedJob.Builder saved = was.toBuilder();
     try {
@@ -208,6 +210,13 @@ final class JobExport {
     } catch (RuntimeException | StackOverflowError thrown) {
       return withoutFailing(now, was, own);
     }
+  }
+
+  /** A start on the same cores would otherwise look like no change. */
+  private static SavedJob withoutTrialSelection(SavedJob job) {
+    return job.resources().nodeCount() != NoVal.NO_VAL && SavedAllocation.isAbsent(job)
+        ? job.toBuilder().resources(SavedJob.DEFAULT.resources()).build()
+        : job;
   }
 
   /** Begins anew, and goes back to before each part that throws. */

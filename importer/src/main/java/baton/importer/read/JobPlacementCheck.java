@@ -1,5 +1,6 @@
 package baton.importer.read;
 
+import baton.importer.state.SavedAllocation;
 import baton.importer.state.StateFormats;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedStep;
@@ -44,7 +45,9 @@ final class JobPlacementCheck {
     if (count != NoVal.NO_VAL && resources.size() != count) {
       findings.tell(job.jobId(), "holds resources of " + count + " nodes, but names others");
     }
-    inside(job, held, resources, "holds resources of");
+    if (!SavedAllocation.isAbsent(job)) {
+      inside(job, held, resources, "holds resources of");
+    }
     inside(job, held, hosts(job, job.nodesCompleting()), "completes on");
     // slurmctld goes on naming a first node that an allocation or later component has lost
     boolean isFollower = job.hetJobId().value() != 0 && !job.hetJobId().equals(job.jobId());

@@ -150,6 +150,17 @@ class ConsistencyCheckTest {
   }
 
   @Test
+  void coresThatWereOnlySelectedForAJobAreNoContradiction() {
+    List<SavedJob> jobs =
+        StateDirectory.open(FIXTURE).orElseThrow().read(StateFormats.JOBS).records();
+    SavedJob runs = jobs.stream().filter(job -> job.jobId().value() == 5).findAny().orElseThrow();
+    assertEquals(List.of(), with(43, job -> job.resources(runs.resources())));
+    assertTrue(
+        with(5, job -> job.nodes(null))
+            .contains("job_state: job 5 holds resources of node n1, which it does not hold"));
+  }
+
+  @Test
   void stepsInsideTheirJobs() {
     one("job_state: job 6 has step 1, and the next is 0", with(6, job -> job.nextStepId(0)));
     assertTrue(
