@@ -162,6 +162,12 @@ final class JobFacts {
               Job::reason,
               Job.Builder::reason)
           .add(
+              new Conversion<>(JobFacts::reason, JobReason::value),
+              SavedJob::stateReasonPreviouslyRecorded,
+              SavedJob.Builder::stateReasonPreviouslyRecorded,
+              Job::waitedFor,
+              Job.Builder::waitedFor)
+          .add(
               saved -> Math.max(0, saved.batchFlag() - 1),
               (saved, failures) -> saved.batchFlag(saved.batchFlag() == 0 ? 0 : failures + 1),
               Job::batchFailures,

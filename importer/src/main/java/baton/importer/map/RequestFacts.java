@@ -330,13 +330,11 @@ final class RequestFacts {
                           : saved.bitFlags() | RequestFlag.PARTITION_ASSIGNED.bit()),
               JobRequest::partitionGiven,
               JobRequest.Builder::partitionGiven)
-          // slurmctld puts the owner in where no address was given
+          // slurmctld fills in the owner and MailDomain when it loads a job without an address
           .add(
-              saved ->
-                  saved.mailUser() == null || saved.mailUser().equals(saved.userName())
-                      ? null
-                      : saved.mailUser(),
-              (saved, user) -> saved.mailUser(user == null ? saved.userName() : user),
+              Conversion.TEXT,
+              SavedJob::mailUser,
+              SavedJob.Builder::mailUser,
               JobRequest::mailUser,
               JobRequest.Builder::mailUser);
 

@@ -355,6 +355,44 @@ class AnyJobTest {
     assertEquals(0, imported(fixture, saved).jobs().require(saved.jobId()).databaseIndex());
   }
 
+  private static SavedJob handedBack(ImportedFixture fixture, Job now, SavedJob was) {
+    StateExport export = fixture.export(fixture.state().with(now));
+    export.note(was);
+    return export.of(was).getFirst();
+  }
+
+  /** sacct shows it as the job's Reason. */
+  @ParameterizedTest
+  @FieldSource(Fixture.EACH_RELEASE)
+  void theLastReasonToWaitGoesBothWays(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    SavedJob was =
+        fixture.saved(fixture.job("two")).toBuilder()
+            .stateReasonPreviouslyRecorded(JobReason.DEPENDENCY.value())
+            .build();
+    Job job = imported(fixture, was).jobs().require(was.jobId());
+    assertEquals(JobReason.DEPENDENCY, job.waitedFor());
+
+    Job held = job.toBuilder().waitedFor(JobReason.HELD_BY_USER).build();
+    assertEquals(
+        JobReason.HELD_BY_USER.value(),
+        handedBack(fixture, held, was).stateReasonPreviouslyRecorded());
+  }
+
+  /** slurmctld adds MailDomain only to an address that it fills in, also when it loads a job. */
+  @Test
+  void aMailAddressGoesBothWaysAsItIs() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    SavedJob named =
+        fixture.saved(fixture.job("later")).toBuilder().userName("alice").mailUser("alice").build();
+    Job job = imported(fixture, named).jobs().require(named.jobId());
+    assertEquals("alice", job.request().mailUser());
+
+    SavedJob filledIn = named.toBuilder().mailUser("alice@example.org").build();
+    Job cleared = job.toBuilder().request(job.request().toBuilder().mailUser(null).build()).build();
+    assertNull(handedBack(fixture, cleared, filledIn).mailUser());
+  }
+
   private static JobRequest sayable(JobRequest asked, Release release) {
     JobRequest.Builder said = asked.toBuilder();
     if (!release.atLeast(Release.V23_02)) {
@@ -380,7 +418,6 @@ class AnyJobTest {
         .version(0)
         .databaseIndex(0)
         .qosId(QosId.NONE)
-        .waitedFor(JobReason.NONE)
         .priorityFactors(Longs.of())
         .preferred(false)
         .switchWaitStart(null)

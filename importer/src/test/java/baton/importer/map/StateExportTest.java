@@ -882,7 +882,6 @@ class StateExportTest {
         .qosId(0)
         .limitSet(SavedLimits.DEFAULT)
         .databaseFlags(0)
-        .stateReasonPreviouslyRecorded(0)
         .resources(job.resources().toBuilder().coreBitmapUsed(null).nextStepNodeIndex(0).build())
         .details(job.details().toBuilder().qosRequested(null).build())
         .steps(steps)
