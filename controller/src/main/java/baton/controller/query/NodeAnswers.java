@@ -463,7 +463,9 @@ public final class NodeAnswers {
   private static long shownState(Node node, boolean running, boolean completing) {
     boolean usable = node.baseState() != NodeState.DOWN && node.baseState() != NodeState.FUTURE;
     NodeState base = usable && running ? NodeState.ALLOCATED : node.baseState();
-    long flags = completing ? node.flags() | NodeFlag.COMPLETING.bit() : node.flags();
+    // BLOCKED follows from the jobs, but a takeover by an earlier version may have stored it
+    long stored = node.flags() & ~NodeFlag.BLOCKED.bit();
+    long flags = completing ? stored | NodeFlag.COMPLETING.bit() : stored;
     if (usable && completing && !running && base == NodeState.UNKNOWN) {
       base = NodeState.IDLE;
     }

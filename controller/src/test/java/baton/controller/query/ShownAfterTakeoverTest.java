@@ -9,10 +9,12 @@ import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.fault.Failures;
 import baton.controller.model.Job;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.NodeInfo;
@@ -56,6 +58,15 @@ final class ShownAfterTakeoverTest {
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals("course", node(0).reservationName());
     assertNull(node(1).reservationName());
+  }
+
+  @Test
+  void aBlockThatAnEarlierTakeoverStoredIsNotShown() {
+    Node node = cluster.state().nodes().require(N1);
+    Node stored = node.toBuilder().flags(node.flags() | NodeFlag.BLOCKED.bit()).build();
+    NodeInfo shown =
+        NodeAnswers.all(cluster.state().with(stored), root(), new Failures()).nodes().getFirst();
+    assertEquals(node(0).nodeState(), shown.nodeState());
   }
 
   @Test

@@ -29,6 +29,7 @@ final class NodeFacts {
   private static final long DERIVED =
       NodeFlag.COMPLETING.bit()
           | NodeFlag.PLANNED.bit()
+          | NodeFlag.BLOCKED.bit()
           | NodeFlag.RESERVED.bit()
           | NodeFlag.MAINTENANCE.bit();
 
@@ -53,7 +54,7 @@ final class NodeFacts {
               saved -> saved.nodeState() & ~NodeFlag.BASE_STATE & ~DERIVED,
               (saved, flags) ->
                   saved.nodeState((saved.nodeState() & (NodeFlag.BASE_STATE | DERIVED)) | flags),
-              Node::flags,
+              node -> node.flags() & ~DERIVED, // earlier versions imported BLOCKED
               Node.Builder::flags)
           .add(
               Conversion.TEXT,
@@ -237,6 +238,8 @@ final class NodeFacts {
             .gres(Conversion.TEXT.read(saved.gres()))
             .cpuBind(saved.cpuBind())
             .restrictedCoresPerGpu(saved.restrictedCoresPerGpu())
+            // it may be inherited, but a restart of slurmctld makes it the node's own, too
+            .suspendTimeSeconds(saved.suspendTime())
             .state(NodeState.IDLE.value() | (saved.nodeState() & KIND))
             .build();
     Node node = take(saved, Node.builder().name(name).definition(definition).build());

@@ -57,7 +57,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that slurm.conf does not have, or does not know the place of, in both ways of a move. */
 class DynamicNodesTest {
@@ -159,6 +161,45 @@ class DynamicNodesTest {
     NodeDefinition.Builder node = NodeDefinition.builder().name(NodeName.of("d1"));
     assertEquals(NoVal.NO_VAL, NodeFacts.of(node.build()).suspendTime());
     assertEquals(600, NodeFacts.of(node.suspendTimeSeconds(600).build()).suspendTime());
+  }
+
+  /** The node's record has the release of its slurmd, which may be older than the file. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 600, NoVal.INFINITE, NoVal.NO_VAL})
+  void aDynamicNodeKeepsItsSuspendTime(long seconds) {
+    SavedNode saved =
+        dynamic("d1").toBuilder()
+            .protocolVersion(Release.V24_11.protocolVersion())
+            .suspendTime(seconds)
+            .build();
+    Node node = NodeFacts.take(saved, FIXTURE.state().config());
+    assertEquals(seconds, node.definition().suspendTimeSeconds());
+  }
+
+  /** With 0 it would be powered down as soon as it is idle. */
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "23.02", "23.11", "24.05", "24.11", "25.05", "25.11"})
+  void aNodeFromAnOlderFileHasNoSuspendTimeOfItsOwn(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Node node = NodeFacts.take(fixture.nodes().records().getFirst(), fixture.state().config());
+    assertEquals(NoVal.NO_VAL, node.definition().suspendTimeSeconds());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BLOCKED", "PLANNED", "RESERVED", "MAINTENANCE", "COMPLETING"})
+  void aFlagThatFollowsFromJobsOrReservationsIsNotStored(NodeFlag flag) {
+    SavedNode plain = dynamic("d1");
+    SavedNode marked = plain.toBuilder().nodeState(plain.nodeState() | flag.bit()).build();
+    ClusterConfig config = FIXTURE.state().config();
+    assertEquals(NodeFacts.take(plain, config), NodeFacts.take(marked, config));
+  }
+
+  @Test
+  void aBlockThatAnEarlierTakeoverStoredIsNotHandedBack() {
+    SavedNode was = dynamic("d1");
+    Node node = NodeFacts.take(was, FIXTURE.state().config());
+    Node stored = node.toBuilder().flags(node.flags() | NodeFlag.BLOCKED.bit()).build();
+    assertEquals(was, NodeFacts.update(stored, was, new NodeFacts.Use(false, false)));
   }
 
   @Test
