@@ -249,10 +249,10 @@ public final class PartitionFacts {
   static SavedPartition update(Partition now, SavedPartition was, Partition began, Names among) {
     SavedPartition.Builder saved = was.toBuilder().name(now.name().value());
     TABLE.update(now, was, saved);
-    boolean hasNewSets = !Objects.equals(now.nodeSets(), began.nodeSets());
+    boolean hasOtherSets = !Objects.equals(now.nodeSets(), began.nodeSets());
     if (!among.areKnown(was.nodes())
         || !Objects.equals(now.members(), began.members())
-        || hasNewSets) {
+        || hasOtherSets) {
       // a NodeSet keeps its name where it can: slurmctld adds nodes to it that register later
       String told = now.nodeSets() == null ? now.nodes() : now.nodeSets();
       boolean fits =
