@@ -21,6 +21,7 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.job.ExpeditedRequeue;
@@ -30,6 +31,9 @@ import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.step.StepManagers;
 import baton.importer.map.device.UntypedShares;
+import baton.importer.map.repair.DroppedJobs;
+import baton.importer.map.repair.FlaggedNodes;
+import baton.importer.map.repair.IncompleteHetJob;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.state.JobStateHeader;
@@ -48,6 +52,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -80,6 +85,8 @@ public final class StateImport {
   private final TreeMap<StepKey, Step> steps = new TreeMap<>();
   private OrderedTable<ReservationName, Reservation> reservations = OrderedTable.empty();
   private final ArrayFacts arrays = new ArrayFacts();
+  private final DroppedJobs dropped = new DroppedJobs();
+  private final Set<JobId> incompleteLeaders = new HashSet<>();
   private final List<Fault> faults = new ArrayList<>();
   private final List<Fault> changes = new ArrayList<>();
   private final List<Fault> losses = new ArrayList<>();
@@ -173,6 +180,18 @@ public final class StateImport {
     } catch (Unmappable e) {
       tell(StateFormats.PARTITIONS.fileName(), "partition " + name + " " + e.getMessage());
     }
+    if (PartitionFlag.DEFAULT.isIn(saved.flags()) && partitions.containsKey(name)) {
+      makeDefault(name);
+    }
+  }
+
+  /** The default of slurm.conf still has its flag if it was deleted, and so was not saved. */
+  private void makeDefault(PartitionName chosen) {
+    long bit = PartitionFlag.DEFAULT.bit();
+    partitions.replaceAll((name, one) ->
+        one.toBuilder()
+            .flags(name.equals(chosen) ? one.flags() | bit : one.flags() & ~bit)
+            .build());
   }
 
   /** A reservation; told if its partition or all of its nodes are gone. */
@@ -184,18 +203,33 @@ public final class StateImport {
         throw new Unmappable("has no name");
       }
       Reservation taken = ReservationFacts.take(saved, among, new SavedGres(config));
-      boolean lost = taken.partition() != null && !partitions.containsKey(taken.partition());
-      boolean bare = taken.nodes().isEmpty() && saved.nodeCount() != 0;
+      Partition partition = taken.partition() == null ? null : partitions.get(taken.partition());
+      Optional<List<NodeName>> flagged = FlaggedNodes.of(taken, partition, configuredOrder);
+      boolean lost = taken.partition() != null && partition == null;
+      boolean bare = flagged.isEmpty() && taken.nodes().isEmpty() && saved.nodeCount() != 0;
       if (lost || bare) {
         throw new Unmappable("uses a partition or nodes that do not exist");
       }
       if (reservations.get(taken.name()).isPresent()) {
         throw new Unmappable("appears twice; the first is imported");
       }
-      reservations = reservations.with(taken.name(), taken);
+      reservations =
+          reservations.with(taken.name(), flagged.map(all -> withNodes(taken, all)).orElse(taken));
     } catch (Unmappable e) {
       lose(StateFormats.RESERVATIONS.fileName(), "reservation " + name + " " + e.getMessage());
     }
+  }
+
+  private Reservation withNodes(Reservation saved, List<NodeName> all) {
+    if (new HashSet<>(all).equals(new HashSet<>(saved.nodes()))) {
+      return saved;
+    }
+    changes.add(
+        Fault.of(
+            StateFormats.RESERVATIONS.fileName(),
+            "reservation %s is for all nodes of the cluster or its partition, and now has %s"
+                .formatted(saved.name(), all.isEmpty() ? "none" : Conversion.NODES.write(all))));
+    return saved.toBuilder().nodes(all).build();
   }
 
   /** Takes jobs, by what their file's header says. */
@@ -242,6 +276,11 @@ public final class StateImport {
           tell(StateFormats.JOBS.fileName(), reason);
         } else {
           lose(StateFormats.JOBS.fileName(), reason);
+        }
+        // the first of two records with one id stays
+        if (!jobs.containsKey(saved.jobId())) {
+          dropped.add(saved.jobId(), saved.arrayJobId());
+          incompleteLeaders.add(saved.hetJobId());
         }
       }
     }
@@ -425,19 +464,46 @@ public final class StateImport {
    */
   public ClusterState end(JobStateHeader header) {
     order();
+    IncompleteHetJob.among(jobs.values(), incompleteLeaders).forEach(this::settle);
     jobs.replaceAll((id, job) -> arrays.complete(job));
     untypeShares();
     ClusterFacts facts = configured.facts();
     long next = Math.max(facts.nextJobId().value(), header.nextJobId().value());
-    return configured.toBuilder()
-        .config(config)
-        .facts(facts.toBuilder().nextJobId(JobId.of(next)).build())
-        .reservations(reservations)
-        .jobs(SortedTable.copyOf(jobs))
-        .nodes(SortedTable.copyOf(nodes))
-        .partitions(SortedTable.copyOf(partitions))
-        .steps(SortedTable.copyOf(steps))
-        .build();
+    ClusterState state =
+        configured.toBuilder()
+            .config(config)
+            .facts(facts.toBuilder().nextJobId(JobId.of(next)).build())
+            .reservations(reservations)
+            .jobs(SortedTable.copyOf(jobs))
+            .nodes(SortedTable.copyOf(nodes))
+            .partitions(SortedTable.copyOf(partitions))
+            .steps(SortedTable.copyOf(steps))
+            .build();
+    return dropped.withUndecided(state, this::changeOfJob);
+  }
+
+  private void settle(IncompleteHetJob whole) {
+    for (Job job : whole.unusable()) {
+      jobs.remove(job.id());
+      steps.values().removeIf(step -> step.jobId().equals(job.id()));
+      dropped.add(job.id(), job.arrayJobId());
+      lose(
+          StateFormats.JOBS.fileName(),
+          "job %s is part of heterogeneous job %s, which lacks a component"
+              .formatted(job.id(), whole.id()));
+    }
+    List<Job> kept = whole.kept();
+    kept.forEach(job -> jobs.put(job.id(), job));
+    if (kept.stream().anyMatch(JobLifecycle::isActive)) {
+      changeOfJob(
+          ("heterogeneous job %s keeps running with only %s, and cannot be requeued."
+                  + " Cancel it if it needs all its components")
+              .formatted(whole.id(), kept.getFirst().hetJobIds()));
+    }
+  }
+
+  private void changeOfJob(String text) {
+    changes.add(Fault.of(StateFormats.JOBS.fileName(), text));
   }
 
   private void untypeShares() {
