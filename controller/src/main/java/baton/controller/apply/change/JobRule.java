@@ -80,6 +80,9 @@ public enum JobRule implements FormatRule {
   /** The controller's scripts are not told of threads that a job leaves out; they were. */
   SCRIPTS_ARE_TOLD_USABLE_CPUS(Format.V5),
 
+  /** The controller's scripts get a job's SPANK variables only under names with SPANK_. */
+  SPANK_VARIABLES_ARE_PREFIXED(Format.V5),
+
   /**
    * RequeueExit and RequeueExitHold heed --no-requeue where slurmctld does; such a job ran again.
    */

@@ -22,6 +22,8 @@ import java.util.TreeMap;
  * variables and no others. Source: 22.05 src/slurmctld/job_mgr.c.
  */
 final class ScriptEnvironment {
+  private static final String SPANK_PREFIX = "SPANK_";
+
   private ScriptEnvironment() {}
 
   /**
@@ -36,7 +38,8 @@ final class ScriptEnvironment {
     for (String variable : request.spankEnvironment()) {
       int equals = variable.indexOf('=');
       if (equals > 0) {
-        variables.put(variable.substring(0, equals), variable.substring(equals + 1));
+        variables.put(
+            spankName(change, variable.substring(0, equals)), variable.substring(equals + 1));
       }
     }
     who(job, variables);
@@ -72,6 +75,15 @@ final class ScriptEnvironment {
       new ScriptVariables(change, job).addTo(variables);
     }
     return variables.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList();
+  }
+
+  /**
+   * The job's owner chooses the name, and must not set one such as PATH for SlurmUser's programs.
+   */
+  private static String spankName(Change change, String name) {
+    return name.startsWith(SPANK_PREFIX) || !change.follows(JobRule.SPANK_VARIABLES_ARE_PREFIXED)
+        ? name
+        : SPANK_PREFIX + name;
   }
 
   private static void who(Job job, Map<String, String> variables) {
