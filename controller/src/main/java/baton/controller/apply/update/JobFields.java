@@ -14,6 +14,7 @@ import baton.controller.model.resource.Counts;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
+import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ArbitraryLayout;
@@ -124,7 +125,7 @@ final class JobFields {
     boolean holds = JobLifecycle.isActive(job);
     if (wanted.requiredNodes() != null && holds) {
       boolean repeated =
-          wanted.requiredNodes().equals(job.request().requiredNodes())
+          wanted.requiredNodes().equals(RequiredNodes.written(job.request()))
               && change.follows(JobUpdateRule.SAME_NODE_LIST_IS_NO_RESIZE)
               && Behaviour.SAME_NODE_LIST_IS_NO_RESIZE.in(EmulatedRelease.of(change.config()));
       SlurmError refusal =

@@ -103,6 +103,18 @@ final class JobUpdateTest {
   }
 
   @Test
+  void aContiguousJobKeepsItsNodesIfItsWrittenListIsRepeated() {
+    Fixture four = Fixture.withNodes(4);
+    four.configure(config -> config.release("24.11"));
+    JobId job =
+        four.accepted(
+            Fixture.batch().minNodes(4).minCpus(4).contiguous(true).requiredNodes("n[1,3]"));
+    four.schedule();
+    assertEquals(Reply.ACCEPTED, four.update(job, JobChanges.builder().requiredNodes("n[1,3]")));
+    assertEquals(4, four.job(job).allocation().get(0).nodes().size());
+  }
+
+  @Test
   void onlyAPendingJobThatAccruesHasItsAccrueTimeReset() {
     JobId job = cluster.accepted(Fixture.batch());
     JobId held = cluster.accepted(Fixture.batch().priorityAsked(0));
