@@ -2,6 +2,7 @@ package baton.importer.map;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -163,10 +164,6 @@ final class NodeFacts {
     String location = Conversion.TEXT.read(saved.topology());
     node.topology(Objects.equals(location, configured.definition().topology()) ? null : location);
     node.flags(flags(node.baseState(), node.flags()));
-    if ((saved.nodeState() & NodeFlag.BASE_STATE) == NodeState.ALLOCATED.value()) {
-      // PowerDownOnIdle marks a node before it is woken for its job.
-      node.flags(node.flags() | (saved.nodeState() & NodeFlag.POWERED_DOWN.bit()));
-    }
     NodeDefinition.Builder definition =
         configured.definition().toBuilder().cpuBind(saved.cpuBind());
     boolean told =
@@ -193,6 +190,15 @@ final class NodeFacts {
         : node;
   }
 
+  /** Before format 5, a node is powered down once more only if it does not count as off. */
+  static Node inFormat(Format format, SavedNode saved, Node node) {
+    // PowerDownOnIdle marks a node before it is woken for its job.
+    boolean wakes = (saved.nodeState() & NodeFlag.BASE_STATE) == NodeState.ALLOCATED.value();
+    return format.atLeast(Format.V5) || wakes || !NodeFlag.POWER_DOWN.isIn(node.flags())
+        ? node
+        : node.toBuilder().flags(node.flags() & ~NodeFlag.POWERED_DOWN.bit()).build();
+  }
+
   /** Without the flags that slurmctld overlooks in such a state, and that Baton would wait on. */
   private static long flags(NodeState base, long saved) {
     long gone = 0;
@@ -201,9 +207,6 @@ final class NodeFacts {
     }
     if ((saved & (NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWERING_DOWN.bit())) != 0) {
       gone |= NodeFlag.NO_RESPOND.bit(); // it was resumed or undrained
-    }
-    if (NodeFlag.POWER_DOWN.isIn(saved)) {
-      gone |= NodeFlag.POWERED_DOWN.bit(); // it is to be powered down once more
     }
     return saved & ~gone;
   }

@@ -117,10 +117,9 @@ public final class StateImport {
     Node known = nodes.get(name);
     try {
       if (known != null) {
-        nodes.put(
-            name, withGres(saved, NodeFacts.withReboot(configured, NodeFacts.take(saved, known))));
+        nodes.put(name, withGres(saved, fitted(saved, NodeFacts.take(saved, known))));
       } else if (NodeFlag.DYNAMIC_NORM.isIn(saved.nodeState())) {
-        Node made = NodeFacts.withReboot(configured, NodeFacts.take(saved, config));
+        Node made = fitted(saved, NodeFacts.take(saved, config));
         nodes.put(name, made);
         dynamic.add(made.definition());
       } else {
@@ -395,6 +394,11 @@ public final class StateImport {
         }
       }
     }
+  }
+
+  private Node fitted(SavedNode saved, Node node) {
+    Node timed = NodeFacts.withReboot(configured, node);
+    return NodeFacts.inFormat(configured.facts().format(), saved, timed);
   }
 
   /** A node that a job holds, though slurm.conf does not have it any more. */

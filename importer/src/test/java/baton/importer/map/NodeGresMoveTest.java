@@ -101,10 +101,10 @@ class NodeGresMoveTest {
   }
 
   @Test
-  void aNodeThatIsToBePoweredDownOnceMoreIsDueForIt() {
+  void aNodeThatIsToBePoweredDownOnceMoreStaysOff() {
     long twice = NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWER_DOWN.bit();
     Node idle = take("24.11", "gpu:tesla:2", 2, state -> NodeState.IDLE.value() | twice);
-    assertEquals(NodeFlag.POWER_DOWN.bit(), idle.flags() & twice);
+    assertEquals(twice, idle.flags() & twice);
   }
 
   @Test

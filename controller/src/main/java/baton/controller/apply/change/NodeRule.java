@@ -55,6 +55,9 @@ public enum NodeRule implements FormatRule {
    */
   POWERED_DOWN_NODES_RESUME(Format.V5),
 
+  /** A node that is to power down once more stays POWERED_DOWN until then; it was pinged. */
+  REPEATED_POWER_DOWNS_KEEP_NODES_OFF(Format.V5),
+
   /**
    * Silence does not count while a node is off. A reboot ends when the node registers in any state,
    * or is powered down. A waking node that is drained or invalid loses its jobs.

@@ -3,13 +3,11 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.crash.UnsavedLaunches;
-import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.FeatureReboots;
 import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.PowerDownOnIdle;
 import baton.controller.apply.job.JobLaunch;
-import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -21,17 +19,12 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.node.PowerSaving;
-import baton.controller.rules.node.PoweredNodes;
 import baton.controller.rules.node.UnknownWork;
 import baton.controller.rules.setting.PowerSettings;
 import baton.controller.rules.setting.Setting;
 import baton.controller.rules.setting.SlurmctldParameters;
-import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
-import baton.protocol.type.NoVal;
-import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,10 +99,21 @@ public final class NodePower {
         if (NodeLifecycle.has(node, NodeFlag.POWER_UP)) {
           asked.add(node);
         }
+        if (free && goesDownAgain(node, follows)) {
+          idle.add(node);
+        }
       } else if (free && isIdle(saving, node, now) && !isSpared(state, node, now, follows)) {
         idle.add(node);
       }
     }
+    Setting<Long> resumeRate =
+        follows.test(NodeRule.RESUME_RATE_DEFAULTS_TO_300)
+            ? PowerSettings.RESUME_RATE
+            : PowerSettings.RESUME_RATE_BEFORE_V5;
+    asked = PowerRates.atMost(asked, saving.rate(resumeRate), state, NodeFlag.POWERING_UP, now);
+    // A node with both requests goes up first, if ResumeRate lets it.
+    Set<NodeName> waking = new HashSet<>(names(asked));
+    idle.removeIf(node -> waking.contains(node.name()));
     if (!idle.isEmpty() && poweredDownWithin(saving.minInterval(), nodes, now)) {
       idle.clear();
     }
@@ -122,11 +126,6 @@ public final class NodePower {
     idle =
         PowerRates.atMost(
             idle, saving.rate(PowerSettings.SUSPEND_RATE), state, NodeFlag.POWERING_DOWN, now);
-    Setting<Long> resumeRate =
-        follows.test(NodeRule.RESUME_RATE_DEFAULTS_TO_300)
-            ? PowerSettings.RESUME_RATE
-            : PowerSettings.RESUME_RATE_BEFORE_V5;
-    asked = PowerRates.atMost(asked, saving.rate(resumeRate), state, NodeFlag.POWERING_UP, now);
     return new Due(idle, off, late, lost, asked);
   }
 
@@ -171,16 +170,24 @@ public final class NodePower {
     return (restarts ? listeningSince : since).plus(saving.downTime(node.name())).isBefore(now);
   }
 
+  private static boolean goesDownAgain(Node off, Predicate<NodeRule> follows) {
+    return NodeLifecycle.has(off, NodeFlag.POWER_DOWN)
+        && isSteady(off, IN_MOTION & ~NodeFlag.POWERED_DOWN.bit())
+        && follows.test(NodeRule.REPEATED_POWER_DOWNS_KEEP_NODES_OFF);
+  }
+
+  private static boolean isSteady(Node node, long motion) {
+    return (node.baseState() == NodeState.IDLE || node.baseState() == NodeState.DOWN)
+        && !NodeLifecycle.hasAny(node, motion);
+  }
+
   private static boolean isIdle(PowerSaving saving, Node node, Instant now) {
-    boolean steady =
-        (node.baseState() == NodeState.IDLE || node.baseState() == NodeState.DOWN)
-            && !NodeLifecycle.hasAny(node, IN_MOTION);
     Optional<Duration> time = saving.idleTime(node.name());
     boolean unused =
         time.isPresent()
             && node.lastBusy() != null
             && node.lastBusy().plus(time.get()).isBefore(now);
-    return steady && (unused || NodeLifecycle.has(node, NodeFlag.POWER_DOWN));
+    return isSteady(node, IN_MOTION) && (unused || NodeLifecycle.has(node, NodeFlag.POWER_DOWN));
   }
 
   public static void timePassed(Change change, Instant listeningSince) {
@@ -251,6 +258,7 @@ public final class NodePower {
             && SlurmctldParameters.IDLE_ON_NODE_SUSPEND.in(change.config());
     long gone =
         NodeFlag.POWER_DOWN.bit()
+            | NodeFlag.POWERED_DOWN.bit()
             | NodeFlag.NO_RESPOND.bit()
             | (asked || anew ? NodeFlag.DRAIN.bit() : 0)
             | (anew ? NodeFlag.FAIL.bit() : 0);
@@ -267,63 +275,6 @@ public final class NodePower {
 
   private static List<NodeName> names(List<Node> nodes) {
     return nodes.stream().map(Node::name).toList();
-  }
-
-  /** Why a power request is refused as a whole, before it ends any job; null if it is not. */
-  static SlurmError refusal(ClusterState state, UpdateNodes command) {
-    boolean up = command.state() != NoVal.NO_VAL && NodeFlag.POWER_UP.isIn(command.state());
-    if (up && !new PoweredNodes(state).hasRoomFor(command.nodes())) {
-      return SlurmError.ESLURM_MAX_POWERED_NODES;
-    }
-    Setting<String> key = up ? PowerSettings.RESUME_PROGRAM : PowerSettings.SUSPEND_PROGRAM;
-    return command.powerAction() == null || PowerActions.canRun(state, key, command.powerAction())
-        ? null
-        : SlurmError.ESLURM_INVALID_POWER_ACTION;
-  }
-
-  /** scontrol update NodeName=… State=power_up, power_down, power_down_asap or power_down_force. */
-  static SlurmError update(Change change, Node node, long wanted, String action) {
-    if (PowerSaving.of(change.state()).isEmpty()) {
-      return SlurmError.ESLURM_INVALID_NODE_STATE;
-    }
-    if (!NodeFlag.POWER_DOWN.isIn(wanted)) {
-      boolean again = NodeLifecycle.has(node, NodeFlag.POWERING_UP);
-      if (again || NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
-        long flags = node.flags() & ~NodeFlag.POWERING_UP.bit();
-        change.put(
-            node.toBuilder()
-                .flags(flags | NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWER_UP.bit())
-                .powerAction(action)
-                .build());
-      }
-      return null;
-    }
-    Reboots.abandon(change, node);
-    if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
-      return null;
-    }
-    if (NodeFlag.POWERED_DOWN.isIn(wanted)) {
-      if (!change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
-        NodeFailure.endJobsOn(change, node.name());
-      }
-    } else if (NodeFlag.POWER_DRAIN.isIn(wanted)) {
-      Uid author =
-          change.follows(NodeRule.POWER_DRAINS_NAME_NO_AUTHOR)
-              ? change.node(node.name()).reasonUid()
-              : change.config().slurmUserUid();
-      Draining.drain(change, node.name(), "POWER_DOWN_ASAP", author);
-    }
-    Node now = change.node(node.name());
-    boolean forced =
-        NodeFlag.POWERED_DOWN.isIn(wanted) && change.follows(NodeRule.POWER_GOES_AT_ONCE);
-    boolean stops = forced || NodeLifecycle.isDown(now);
-    long gone = NodeFlag.POWERED_DOWN.bit() | (stops ? NodeFlag.POWERING_UP.bit() : 0);
-    change.put(
-        now.toBuilder()
-            .flags((now.flags() & ~gone) | NodeFlag.POWER_DOWN.bit())
-            .powerAction(action)
-            .build());
-    return null;
   }
 
   /** A node has come up: jobs that wait for nothing else begin. */

@@ -50,7 +50,7 @@ public final class NodeUpdates {
         return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
       }
     }
-    SlurmError refusal = NodePower.refusal(change.state(), command);
+    SlurmError refusal = PowerRequests.refusal(change.state(), command);
     return refusal == null ? updateKnown(change, command) : Reply.rejected(refusal);
   }
 
@@ -316,7 +316,7 @@ public final class NodeUpdates {
     }
     return (wanted & POWER) == 0
         ? SlurmError.ESLURM_INVALID_NODE_STATE
-        : NodePower.update(change, node, wanted, command.powerAction());
+        : PowerRequests.update(change, node, wanted, command.powerAction());
   }
 
   private static boolean changesNothing(Change change, Node node, long wanted) {

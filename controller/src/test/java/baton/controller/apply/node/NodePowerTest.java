@@ -122,6 +122,34 @@ class NodePowerTest {
             .build());
   }
 
+  @ParameterizedTest
+  @CsvSource({"23.02,false", "23.11,true"})
+  void aNodeThatIsOffStaysSoWhileItWaitsForSuspendRate(String release, boolean staysOff) {
+    fixture.configure(config -> config.release(release));
+    set("SuspendRate=1");
+    powerDown();
+    fixture.setNode(NodeName.of("n1"), NodeFlag.POWER_DOWN.bit());
+    pass(1);
+    assertEquals(staysOff, NodeLifecycle.has(node("n1"), NodeFlag.POWERED_DOWN));
+    assertFalse(NodeLifecycle.isAvailable(node("n1")));
+    pass(60);
+    assertEquals(NodeFlag.POWERING_DOWN.bit(), node("n1").flags());
+    assertEquals(List.of("SuspendProgram n1", "SuspendProgram n1"), programs());
+  }
+
+  @Test
+  void aNodeThatIsToGoUpAndDownGoesUpFirst() {
+    fixture.configure(config -> config.release("24.11"));
+    powerDown();
+    fixture.setNode(NodeName.of("n1"), NodeFlag.POWER_DOWN.bit());
+    fixture.setNode(NodeName.of("n1"), NodeFlag.POWER_UP.bit());
+    pass(1);
+    assertEquals(List.of("SuspendProgram n1", "ResumeProgram n1"), programs());
+    boots("n1");
+    pass(1);
+    assertEquals(NodeFlag.POWERING_DOWN.bit(), node("n1").flags());
+  }
+
   @Test
   void whatNobodyUsesIsPoweredDown() {
     pass(IDLE_SECONDS - 1);

@@ -576,6 +576,8 @@ public enum Behaviour {
   POWER_DOWN_RESETS_FEATURES(V23_02),
   /** A node that misses ResumeTimeout does not show as NOT_RESPONDING (slurmctld/power_save.c). */
   FAILED_RESUMES_END_SILENCE(V23_02),
+  /** State=POWER_DOWN leaves POWERED_DOWN until SuspendProgram runs (slurmctld/node_mgr.c). */
+  REPEATED_POWER_DOWNS_KEEP_NODES_OFF(V23_11),
   /** SchedulerParameters has requeue_on_resume_failure (slurmctld/job_mgr.c). */
   FAILED_RESUMES_MAY_REQUEUE(V25_05),
   /** That option also covers a node that is lost during its boot (25.11.7 slurmctld/job_mgr.c). */
