@@ -99,6 +99,9 @@ public enum NodeRule implements FormatRule {
   /** ResumeAfter ends with the state that it was given for; before, it resumed a later one. */
   RESUME_AFTER_IS_FOR_ONE_STATE(Format.V5),
 
+  /** ResumeAfter ends when a down node returns by itself; it undid a later drain or failure. */
+  RETURNS_END_RESUME_AFTER(Format.V5),
+
   /**
    * A node that runs a job accepts State=ALLOCATED and refuses IDLE. UNDRAIN of an idle node ends
    * FAIL and, like RESUME, restarts its idle time. A FUTURE node accepts FUTURE.

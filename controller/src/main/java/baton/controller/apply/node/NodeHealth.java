@@ -83,7 +83,13 @@ public final class NodeHealth {
       return;
     }
     boolean serves = (node.flags() & (NodeFlag.DRAIN.bit() | NodeFlag.FAIL.bit())) == 0;
+    next = returning(change, next);
     NodeTransitions.bring(change, serves ? NodeReasons.up(change, next) : next, NodeState.IDLE);
+  }
+
+  /** Of a down node that returns by itself: its ResumeAfter would undo a later drain or failure. */
+  static Node.Builder returning(Change change, Node.Builder next) {
+    return change.follows(NodeRule.RETURNS_END_RESUME_AFTER) ? next.resumeAfter(null) : next;
   }
 
   /** ReturnToService: a node that answers comes back, always or only from silence. */

@@ -235,7 +235,7 @@ public final class Registration {
       NodeTransitions.bring(change, node.toBuilder(), NodeState.IDLE);
     } else if (NodeLifecycle.isDown(node) && returnsToService(change.config(), before, node)) {
       boolean staysDown = PlannedOutage.staysDown(node);
-      Reboots.cameBack(change, node);
+      Reboots.cameBack(change, NodeHealth.returning(change, node.toBuilder()).build());
       if (staysDown) {
         return;
       }

@@ -193,6 +193,25 @@ final class NodeStatesEndTest {
     assertNull(node().resumeAfter());
   }
 
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void resumeAfterEndsWithAReturnToService(boolean registers) {
+    cluster.configure(config -> config.returnToService(2));
+    update(NodeState.DOWN);
+    given(node -> node.resumeAfter(cluster.now().plusSeconds(600)));
+    if (registers) {
+      cluster.register(N1);
+    } else {
+      NodeResponse answer = NodeResponse.builder().node(N1).build();
+      cluster.apply(NodesResponded.builder().time(cluster.now()).nodes(List.of(answer)).build());
+    }
+    assertEquals(NodeState.IDLE, node().baseState());
+    boot(500);
+    boot(1000);
+    pass(600);
+    assertTrue(NodeLifecycle.has(node(), NodeFlag.DRAIN));
+  }
+
   /** slurmctld would not load it after a handback. */
   @Test
   void aDynamicNodeStaysOneInTheFuture() {
