@@ -184,6 +184,9 @@ public enum NodeRule implements FormatRule {
   /** The default NextState of scontrol reboot ASAP depends on the emulated release. */
   NEXT_STATE_FOLLOWS_RELEASE(Format.V5),
 
+  /** A change of state ends the NextState of a failed reboot; that undid a later drain. */
+  UPDATES_END_NEXT_STATES(Format.V5),
+
   /** Nodes that answer in one command change their job once; each counted its version up. */
   ANSWERS_COUNT_TOGETHER(Format.V5),
 

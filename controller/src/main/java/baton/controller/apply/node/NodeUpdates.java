@@ -259,6 +259,9 @@ public final class NodeUpdates {
 
   private static SlurmError changeState(Change change, UpdateNodes command, NodeName name) {
     SlurmError refusal = changed(change, command, name);
+    if (refusal == null) {
+      Reboots.stateUpdated(change, change.node(name), command.state());
+    }
     if (refusal != SlurmError.ESLURM_INVALID_NODE_STATE) {
       return refusal;
     }

@@ -255,6 +255,24 @@ public final class Reboots {
     }
   }
 
+  /**
+   * A reboot that has timed out leaves its next state, which would undo an administrator's drain.
+   * In slurmctld, a power-up also ends that of a reboot that is still to come.
+   */
+  static void stateUpdated(Change change, Node node, long wanted) {
+    boolean ends =
+        NodeFlag.POWER_UP.isIn(wanted)
+            ? NodeLifecycle.isOff(node)
+                || !Behaviour.NEEDLESS_POWER_UPS_KEEP_NEXT_STATE.in(
+                    EmulatedRelease.of(change.config()))
+            : !NodeLifecycle.hasAny(node, NodeFlag.REBOOT_REQUESTED, NodeFlag.REBOOT_ISSUED);
+    if (ends
+        && node.nextState() != NoVal.NO_VAL
+        && change.follows(NodeRule.UPDATES_END_NEXT_STATES)) {
+      change.put(node.toBuilder().nextState(NoVal.NO_VAL).build());
+    }
+  }
+
   /** An order that has not reached a node would end the jobs that it gets from now on. */
   static void withdraw(Change change, Node node) {
     if (change.follows(NodeRule.RESUMED_NODES_OWE_NO_REBOOT)

@@ -25,6 +25,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -71,8 +72,11 @@ final class NodeStatesEndTest {
   }
 
   private void reboot() {
-    cluster.apply(
-        RebootNodes.builder().time(cluster.now()).caller(Fixture.ROOT).nodes(List.of(N1)).build());
+    cluster.apply(rebootRequest().build());
+  }
+
+  private RebootNodes.Builder rebootRequest() {
+    return RebootNodes.builder().time(cluster.now()).caller(Fixture.ROOT).nodes(List.of(N1));
   }
 
   private void powerDown() {
@@ -210,6 +214,44 @@ final class NodeStatesEndTest {
     boot(1000);
     pass(600);
     assertTrue(NodeLifecycle.has(node(), NodeFlag.DRAIN));
+  }
+
+  @Test
+  void aDrainAfterAFailedRebootOutlastsTheReturn() {
+    failToReboot();
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    boot(1000);
+    assertEquals(NodeState.IDLE, node().baseState());
+    assertEquals(NodeFlag.DRAIN.bit(), node().flags());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24.11,POWER_DOWN,true",
+    "25.11,POWER_UP,true",
+    "26.05,POWER_UP,false",
+    "24.11,REBOOT_CANCEL,false"
+  })
+  void onlyARequestThatCountsEndsTheNextState(String release, NodeFlag request, boolean ends) {
+    cluster.configure(config -> config.release(release));
+    failToReboot();
+    cluster.setNode(N1, request.bit());
+    assertEquals(ends, node().nextState() == NoVal.NO_VAL);
+  }
+
+  @Test
+  void aRebootUnderWayKeepsItsNextState() {
+    cluster.apply(rebootRequest().soon(true).build());
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    boot(1000);
+    assertTrue(NodeLifecycle.isAvailable(node()));
+  }
+
+  private void failToReboot() {
+    cluster.configure(config -> config.returnToService(2));
+    cluster.apply(rebootRequest().soon(true).build());
+    pass(600);
+    assertEquals(NodeFlag.DRAIN.bit(), node().flags());
   }
 
   /** slurmctld would not load it after a handback. */

@@ -566,6 +566,8 @@ public enum Behaviour {
   INVALID_NODES_LOSE_WAITING_JOBS(V23_02),
   /** An unexpected reboot cancels one that was asked for (slurmctld/node_mgr.c). */
   UNEXPECTED_REBOOTS_CANCEL_REQUESTS(V24_11),
+  /** State=POWER_UP leaves the NextState of a node that is up (slurmctld/node_mgr.c). */
+  NEEDLESS_POWER_UPS_KEEP_NEXT_STATE(V26_05),
   /** cloud_reg_addrs holds for dynamic nodes, too (slurmctld/node_mgr.c). */
   DYNAMIC_NODES_TELL_ADDRESSES(V23_02),
   /** A constraint with changeable features may use | and parentheses (node_features_helpers.c). */
