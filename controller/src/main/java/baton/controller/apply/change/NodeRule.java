@@ -114,6 +114,9 @@ public enum NodeRule implements FormatRule {
   /** A reboot that replaces a temporary drain's reason ends that drain; it lasted for ever. */
   REBOOTS_END_TEMPORARY_DRAINS(Format.V5),
 
+  /** A forced reboot drains no node; a second one left it drained. */
+  ONLY_ASAP_REBOOTS_DRAIN(Format.V5),
+
   /** Reboots and power saving wait for a job that a restore has spared; they killed it. */
   UNKNOWN_WORK_KEEPS_NODES_UP(Format.V5),
 

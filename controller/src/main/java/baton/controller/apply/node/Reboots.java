@@ -51,6 +51,7 @@ public final class Reboots {
           | NodeFlag.POWERING_DOWN.bit();
 
   private static final String ASAP = "Reboot ASAP";
+  private static final String REQUESTED = "reboot requested";
 
   private Reboots() {}
 
@@ -100,7 +101,7 @@ public final class Reboots {
     long nextState = nextState(change, command);
     String given = reasonFor(change, command, node);
     String reason = given == null ? node.reason() : given;
-    boolean drains = command.soon() || command.force();
+    boolean drains = drains(change, command);
     boolean replacesDrain =
         change.follows(NodeRule.REBOOTS_END_TEMPORARY_DRAINS)
             && given != null
@@ -115,11 +116,15 @@ public final class Reboots {
     Node.Builder next =
         node.toBuilder().flags(flags).nextState(nextState).powerAction(command.powerAction());
     if (given != null || node.reason() == null) {
-      next.reason(reason == null ? "reboot requested" : reason)
+      next.reason(reason == null ? REQUESTED : reason)
           .reasonTime(change.now())
           .reasonUid(command.caller().uid());
     }
     change.put(next.build());
+  }
+
+  private static boolean drains(Change change, RebootNodes command) {
+    return command.soon() || (command.force() && !change.follows(NodeRule.ONLY_ASAP_REBOOTS_DRAIN));
   }
 
   private static long nextState(Change change, RebootNodes command) {
@@ -136,7 +141,8 @@ public final class Reboots {
     if (!runsUnknownWork(change.state(), node)) {
       return command.reason();
     }
-    return command.force() ? Objects.requireNonNullElse(command.reason(), ASAP) : null;
+    String usual = drains(change, command) ? ASAP : REQUESTED;
+    return command.force() ? Objects.requireNonNullElse(command.reason(), usual) : null;
   }
 
   private static boolean runsUnknownWork(ClusterState state, Node node) {

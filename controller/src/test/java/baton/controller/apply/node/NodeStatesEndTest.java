@@ -254,6 +254,17 @@ final class NodeStatesEndTest {
     assertEquals(NodeFlag.DRAIN.bit(), node().flags());
   }
 
+  @Test
+  void aForcedRebootDrainsNoNodeAndMayBeRepeated() {
+    cluster.configure(config -> config.release("26.05"));
+    cluster.apply(rebootRequest().force(true).build());
+    assertEquals(NodeFlag.REBOOT_ISSUED.bit(), node().flags());
+    assertEquals("reboot requested : reboot issued", node().reason());
+    cluster.apply(rebootRequest().force(true).build());
+    boot(1000);
+    assertTrue(NodeLifecycle.isAvailable(node()));
+  }
+
   /** slurmctld would not load it after a handback. */
   @Test
   void aDynamicNodeStaysOneInTheFuture() {
