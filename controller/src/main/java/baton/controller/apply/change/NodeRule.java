@@ -140,6 +140,9 @@ public enum NodeRule implements FormatRule {
    */
   FAILURES_ADD_THEIR_REASON(Format.V5),
 
+  /** An invalid registration replaces the reason of a down, drained or failing node. */
+  INVALID_NODES_SHOW_THEIR_FAULT(Format.V5),
+
   /** A dynamic node that is set to FUTURE stays dynamic. */
   FUTURE_NODES_STAY_DYNAMIC(Format.V5),
 

@@ -221,10 +221,22 @@ public final class Registration {
 
   private static void refuse(Change change, NodeName name, String fault) {
     Node node = change.node(name);
-    change.put(node.toBuilder().flags(node.flags() | NodeFlag.INVALID_REGISTRATION.bit()).build());
+    Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.INVALID_REGISTRATION.bit());
+    if (losesItsReason(change, node) && !fault.equals(node.reason())) {
+      next.reason(fault).reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
+    }
+    change.put(next.build());
     if (!NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, NodeFlag.FAIL)) {
       Draining.drain(change, name, fault);
     }
+  }
+
+  /** A reason that names an unknown job stays: it keeps reboots and power saving off that job. */
+  private static boolean losesItsReason(Change change, Node node) {
+    return (NodeLifecycle.isDown(node) || NodeLifecycle.hasAny(node, NodeFlag.DRAIN, NodeFlag.FAIL))
+        && !UnknownWork.isOn(node)
+        && change.follows(NodeRule.INVALID_NODES_SHOW_THEIR_FAULT)
+        && Behaviour.INVALID_NODES_SHOW_THEIR_FAULT.in(EmulatedRelease.of(change.config()));
   }
 
   private static void accept(Change change, Node before, boolean rebooted) {

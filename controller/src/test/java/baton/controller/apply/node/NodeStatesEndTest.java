@@ -23,6 +23,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -263,6 +264,34 @@ final class NodeStatesEndTest {
     cluster.apply(rebootRequest().force(true).build());
     boot(1000);
     assertTrue(NodeLifecycle.isAvailable(node()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "23.02,DRAIN,Low CPUs",
+    "23.02,FAIL,Low CPUs",
+    "23.02,,Low CPUs",
+    "22.05,DRAIN,by hand",
+    "22.05,,by hand"
+  })
+  void anInvalidRegistrationReplacesTheReason(String release, NodeFlag flag, String reason) {
+    cluster.configure(config -> config.release(release));
+    cluster.setNode(N1, flag == null ? NodeState.DOWN.value() : flag.bit());
+    Instant first = cluster.now();
+    cluster.register(N1, told -> told.cpus(2));
+    assertEquals(reason, node().reason());
+    assertEquals(flag == NodeFlag.DRAIN, NodeLifecycle.has(node(), NodeFlag.DRAIN));
+    cluster.pass(50);
+    cluster.register(N1, told -> told.cpus(2));
+    assertEquals(first, node().reasonTime());
+  }
+
+  @Test
+  void anInvalidRegistrationHidesNoUnknownWork() {
+    String reason = UnknownWork.reason(cluster.state().facts(), JobId.of(7));
+    given(node -> node.flags(NodeFlag.DRAIN.bit()).reason(reason));
+    cluster.register(N1, told -> told.cpus(2));
+    assertEquals(reason, node().reason());
   }
 
   /** slurmctld would not load it after a handback. */

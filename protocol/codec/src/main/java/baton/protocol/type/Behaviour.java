@@ -564,6 +564,8 @@ public enum Behaviour {
   POWER_BY_HAND_NEEDS_NO_SUSPEND_TIME(V26_05),
   /** An invalid registration requeues the jobs that woke the node (slurmctld/node_mgr.c). */
   INVALID_NODES_LOSE_WAITING_JOBS(V23_02),
+  /** It also replaces the reason of a node that is out of service (slurmctld/node_mgr.c). */
+  INVALID_NODES_SHOW_THEIR_FAULT(V23_02),
   /** An unexpected reboot cancels one that was asked for (slurmctld/node_mgr.c). */
   UNEXPECTED_REBOOTS_CANCEL_REQUESTS(V24_11),
   /** State=POWER_UP leaves the NextState of a node that is up (slurmctld/node_mgr.c). */
