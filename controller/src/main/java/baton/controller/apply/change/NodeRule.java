@@ -146,6 +146,9 @@ public enum NodeRule implements FormatRule {
   /** A dynamic node that is set to FUTURE stays dynamic. */
   FUTURE_NODES_STAY_DYNAMIC(Format.V5),
 
+  /** A FUTURE node gets no NO_RESPOND; it went down for it, because nobody asks it again. */
+  FUTURE_NODES_ARE_NEVER_SILENT(Format.V5),
+
   /** SuspendExcNodes may name a NodeSet or ALL, and its count includes nodes that run jobs. */
   EXCLUSIONS_KNOW_SETS_AND_JOBS(Format.V5),
 

@@ -116,7 +116,7 @@ public final class NodeHealth {
 
   private static void silent(Change change, NodeSilence silence) {
     Node node = change.node(silence.node());
-    if (node == null || heardSince(node, silence.askedTime())) {
+    if (node == null || heardSince(node, silence.askedTime()) || isNeverAsked(change, node)) {
       return;
     }
     if (isOff(change, node)) {
@@ -187,6 +187,18 @@ public final class NodeHealth {
             }
           });
     }
+  }
+
+  /** Takes back the silence that an update gave a node which could never end it. */
+  static void stateUpdated(Change change, Node node) {
+    if (isNeverAsked(change, node) && NodeLifecycle.has(node, NodeFlag.NO_RESPOND)) {
+      change.put(node.toBuilder().flags(node.flags() & ~NodeFlag.NO_RESPOND.bit()).build());
+    }
+  }
+
+  private static boolean isNeverAsked(Change change, Node node) {
+    return node.baseState() == NodeState.FUTURE
+        && change.follows(NodeRule.FUTURE_NODES_ARE_NEVER_SILENT);
   }
 
   /** It was asked before it was powered down. */

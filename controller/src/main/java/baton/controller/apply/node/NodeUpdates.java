@@ -261,6 +261,7 @@ public final class NodeUpdates {
     SlurmError refusal = changed(change, command, name);
     if (refusal == null) {
       Reboots.stateUpdated(change, change.node(name), command.state());
+      NodeHealth.stateUpdated(change, change.node(name));
     }
     if (refusal != SlurmError.ESLURM_INVALID_NODE_STATE) {
       return refusal;

@@ -294,6 +294,28 @@ final class NodeStatesEndTest {
     assertEquals(reason, node().reason());
   }
 
+  @Test
+  void aLateMissedPingTakesNoFutureNodeDown() {
+    cluster.configure(config -> config.slurmdTimeoutSeconds(300));
+    cluster.pass(1);
+    Instant asked = cluster.now();
+    update(NodeState.FUTURE);
+    cluster.apply(Fixture.silent(cluster.now(), asked, N1));
+    pass(600);
+    assertEquals(NodeState.FUTURE, node().baseState());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNDRAIN", "NO_RESPOND"})
+  void noUpdateMakesAFutureNodeSilent(NodeFlag request) {
+    cluster.configure(config -> config.slurmdTimeoutSeconds(300));
+    update(NodeState.FUTURE);
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    cluster.setNode(N1, request.bit());
+    pass(600);
+    assertEquals(NodeState.FUTURE, node().baseState());
+  }
+
   /** slurmctld would not load it after a handback. */
   @Test
   void aDynamicNodeStaysOneInTheFuture() {
