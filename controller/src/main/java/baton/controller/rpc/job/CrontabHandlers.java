@@ -1,6 +1,8 @@
 package baton.controller.rpc.job;
 
+import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.Caller;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateCrontab;
 import baton.controller.model.ClusterState;
@@ -15,10 +17,10 @@ import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
-import baton.controller.rpc.handler.TextLimits;
 import baton.controller.rpc.job.SubmissionScreening.Verdicts;
 import baton.controller.rpc.submit.UserMessages;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.Cron;
 import baton.protocol.error.SlurmError;
@@ -39,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -51,11 +54,16 @@ public final class CrontabHandlers {
   private final RpcContext context;
   private final SubmissionScreening screening;
   private final SubmitHosts hosts;
+  private final IncomingJob incoming;
+
+  /** What this host has looked up for all entries: whose they are, and from where. */
+  private record Origin(Optional<Identities.Identity> identity, String host) {}
 
   public CrontabHandlers(RpcContext context, SubmitHosts hosts, SubmissionScreening screening) {
     this.hosts = hosts;
     this.context = context;
     this.screening = screening;
+    this.incoming = new IncomingJob(context, hosts);
   }
 
   public void register(HandlerTable.Builder table) {
@@ -142,19 +150,15 @@ public final class CrontabHandlers {
       Request request, CrontabUpdateRequest asked, List<JobDescription> lines, Verdicts verdicts) {
     if (verdicts.refusal() != null) {
       JobDescription line = lines.get(verdicts.all().size() - 1);
-      return Replies.now(
-          Answer.of(
-              MessageType.RESPONSE_UPDATE_CRONTAB,
-              CrontabUpdateResponse.builder()
-                  .returnCode(verdicts.refusal().wireCode())
-                  .failedLines(lines(schedule(line)))
-                  .build()));
+      return Replies.now(refusedLine(line, verdicts.refusal().wireCode(), null));
     }
     return context
         .identities()
         .of(asked.userId(), asked.groupId())
+        .thenCombine(hosts.of(request), Origin::new)
         .thenCombine(
-            hosts.of(request), (identity, host) -> update(request, asked, verdicts, identity, host))
+            McsLabels.of(context, asked.userId(), asked.groupId()),
+            (origin, labels) -> submit(request, asked, verdicts, origin, labels))
         .thenCompose(Function.identity());
   }
 
@@ -162,54 +166,101 @@ public final class CrontabHandlers {
     return CronEntries.schedule(validLine.crontabEntry()).orElseThrow();
   }
 
-  private CompletionStage<Answer> update(
+  /** Each entry passes the checks of a batch job that its owner submits, whoever sent the table. */
+  private CompletionStage<Answer> submit(
       Request request,
       CrontabUpdateRequest asked,
       Verdicts verdicts,
-      Optional<Identities.Identity> identity,
-      String host) {
+      Origin origin,
+      McsLabels labels) {
     ClusterState state = context.snapshots().current();
-    Instant now = context.now();
+    Caller owner =
+        RequestAuthorization.caller(request, asked.userId(), state).toBuilder()
+            .gid(asked.groupId())
+            .build();
+    UpdateCrontab.Builder table =
+        UpdateCrontab.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .userId(asked.userId())
+            .text(asked.crontab());
     List<SubmitJob> entries = new ArrayList<>();
     for (int i = 0; i < verdicts.all().size(); i++) {
       JobDescription line = verdicts.get(i).job();
-      SlurmError tooLong = TextLimits.refusal(line, state.config());
-      if (tooLong != null) {
-        return refused(tooLong);
+      Reply.Rejected refusal = refusal(request, line, owner, state);
+      if (refusal != null) {
+        return refuse(state, table.entries(entries).build(), line, refusal);
       }
-      entries.add(
+      SubmitJob entry =
           verdicts
               .get(i)
-              .command(job(request, line, identity).submitHost(host).build())
-              .time(now)
-              .caller(RequestAuthorization.caller(request, state))
+              .command(job(request, line, origin))
+              .time(table.time())
+              .caller(owner)
               .script(JobDescriptions.script(line))
               .environment(JobDescriptions.environment(line))
-              .build());
+              .build();
+      JobRequest labelled = labels.labelled(entry.request());
+      if (labelled == null) {
+        UpdateCrontab earlier = table.entries(entries).build();
+        return McsLabels.refusal(state, entry)
+            .thenApply(first ->
+                new Reply.Rejected(
+                    first.error(),
+                    Replies.detail(first.error(), first.text(), entry.request(), state)))
+            .thenCompose(first -> refuse(state, earlier, line, first));
+      }
+      entries.add(entry.toBuilder().request(labelled).build());
     }
-    UpdateCrontab command =
-        UpdateCrontab.builder()
-            .time(now)
-            .caller(RequestAuthorization.caller(request, state))
-            .userId(asked.userId())
-            .text(asked.crontab())
-            .entries(entries)
-            .build();
-    return context.commands().submit(command).thenApply(reply -> answer(detailed(reply, state)));
+    return context
+        .commands()
+        .submit(table.entries(entries).build())
+        .thenApply(reply -> answer(detailed(reply, state)));
   }
 
-  private JobRequest.Builder job(
-      Request request, JobDescription line, Optional<Identities.Identity> identity) {
-    ClusterState state = context.snapshots().current();
-    JobRequest.Builder job =
-        JobDescriptions.request(
-            JobDescriptions.withNodeNames(line, state),
-            state.config(),
-            request.release().protocolVersion())
-            .toBuilder();
-    identity.ifPresent(known -> known.into(job));
+  /** What is wrong with an entry before it becomes a command; null if nothing is. */
+  private static Reply.Rejected refusal(
+      Request request, JobDescription line, Caller owner, ClusterState state) {
+    Reply.Rejected refusal = DescriptionCheck.refusal(line, state.config());
+    if (refusal != null) {
+      return refusal;
+    }
+    SlurmError error =
+        DescriptionCheck.creationRefusal(
+            line, request.release(), Access.of(state, owner.uid()), state);
+    error = error == null ? DescriptionCheck.missingFile(line, state.config()) : error;
+    return error == null ? null : new Reply.Rejected(error, null);
+  }
+
+  private JobRequest job(Request request, JobDescription line, Origin origin) {
     CronSchedule schedule = schedule(line);
-    return job.cron(List.of(schedule)).cronSpecification(Cron.specification(schedule));
+    return incoming.described(request, line, origin.identity(), origin.host()).toBuilder()
+        .cron(List.of(schedule))
+        .cronSpecification(Cron.specification(schedule))
+        .build();
+  }
+
+  /**
+   * Refuses a table for one of its lines. slurmctld names the first faulty line, so a trial judges
+   * the earlier ones. Nothing is logged.
+   */
+  private static CompletionStage<Answer> refuse(
+      ClusterState state, UpdateCrontab earlier, JobDescription line, Reply.Rejected refusal) {
+    return CompletableFuture.supplyAsync(() -> StateMachine.apply(state, earlier).reply())
+        .thenApply(reply ->
+            reply instanceof Reply.CrontabRejected
+                ? answer(detailed(reply, state))
+                : refusedLine(line, refusal.error().wireNumber(), refusal.text()));
+  }
+
+  private static Answer refusedLine(JobDescription line, long code, String text) {
+    return Answer.of(
+        MessageType.RESPONSE_UPDATE_CRONTAB,
+        CrontabUpdateResponse.builder()
+            .returnCode(code)
+            .errorMessage(text)
+            .failedLines(lines(schedule(line)))
+            .build());
   }
 
   private static CompletionStage<Answer> refused(SlurmError error) {

@@ -48,7 +48,8 @@ final class IncomingJob {
         .thenCompose(Function.identity());
   }
 
-  private JobRequest described(
+  /** The job in the model's terms, before its MCS label is chosen. */
+  JobRequest described(
       Request request, JobDescription asked, Optional<Identities.Identity> identity, String host) {
     ClusterState state = context.snapshots().current();
     JobRequest.Builder named =

@@ -113,19 +113,24 @@ final class McsLabels {
   }
 
   /**
-   * Refuses a job whose label is invalid, with the first error that slurmctld would find. It checks
-   * the label just before the dependency. A trial with a malformed dependency therefore runs
-   * exactly the earlier checks. Nothing is logged.
+   * The first error that slurmctld would find in a job whose label is invalid. It checks the label
+   * just before the dependency. A trial with a malformed dependency therefore runs exactly the
+   * earlier checks.
    */
-  static CompletionStage<Answer> refuse(ClusterState state, SubmitJob submission) {
+  static CompletionStage<Reply.Rejected> refusal(ClusterState state, SubmitJob submission) {
     JobRequest job = submission.request().toBuilder().dependency("malformed").build();
     SubmitJob trial = submission.toBuilder().request(job).build();
     return CompletableFuture.supplyAsync(() -> StateMachine.apply(state, trial).reply())
         .thenApply(reply ->
             reply instanceof Reply.Rejected first && first.error() != SlurmError.ESLURM_DEPENDENCY
                 ? first
-                : Reply.rejected(SlurmError.ESLURM_INVALID_MCS_LABEL))
-        .thenApply(reply -> Replies.submitted(reply, job, state));
+                : new Reply.Rejected(SlurmError.ESLURM_INVALID_MCS_LABEL, null));
+  }
+
+  /** Refuses a job whose label is invalid. Nothing is logged. */
+  static CompletionStage<Answer> refuse(ClusterState state, SubmitJob submission) {
+    return refusal(state, submission)
+        .thenApply(reply -> Replies.submitted(reply, submission.request(), state));
   }
 
   /**
