@@ -90,6 +90,12 @@ public enum ReservationRule implements FormatRule {
   /** FORCE_START allows a start in the past; the flag was dropped. */
   STARTS_MAY_BE_FORCED(Format.V5),
 
+  /** A new one is refused for empty Users, Groups, Nodes or PartitionName; they were ignored. */
+  EMPTY_NAMES_ARE_REFUSED(Format.V5),
+
+  /** A new one with Duration=0 has no end; it ended at its start. */
+  ZERO_DURATIONS_ARE_ENDLESS(Format.V5),
+
   /** A run that outlasts its only reservation, as with FLEX, stays recorded under it. */
   RECORDS_KEEP_AN_ENDED_RESERVATION(Format.V5),
 

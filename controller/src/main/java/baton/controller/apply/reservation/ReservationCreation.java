@@ -41,6 +41,9 @@ final class ReservationCreation {
 
   private static final int MOST = 9999;
 
+  /** The end that slurmctld gives a reservation without one. It lies in 2106. */
+  private static final Instant NEVER = Instant.ofEpochSecond(NoVal.INFINITE);
+
   private ReservationCreation() {}
 
   static Reply create(Change change, ReservationChanges wanted, long flags) {
@@ -48,9 +51,8 @@ final class ReservationCreation {
     if (ofCores != null) {
       return ofCores;
     }
-    Instant now = change.now();
     Reservation.Builder made = Reservation.builder().flags(flags);
-    SlurmError refusal = times(now, wanted, made);
+    SlurmError refusal = times(change, wanted, made);
     Reply ofFlags = refusal == null ? RepeatFlags.refusalOfNew(change, flags) : null;
     if (refusal == null && ofFlags == null) {
       ofFlags = ReplacedNodes.refusalOfNew(change, wanted, flags);
@@ -123,7 +125,8 @@ final class ReservationCreation {
   }
 
   private static SlurmError times(
-      Instant now, ReservationChanges wanted, Reservation.Builder made) {
+      Change change, ReservationChanges wanted, Reservation.Builder made) {
+    Instant now = change.now();
     boolean floats = ReservationFlag.FLOATING.isIn(made.build().flags());
     Instant start = wanted.start() == null ? now : wanted.start();
     Instant earliest = now.minusSeconds(LATE_SECONDS);
@@ -138,7 +141,11 @@ final class ReservationCreation {
     if ((isForced ? end : start).isBefore(earliest) || endsBefore) {
       return SlurmError.ESLURM_INVALID_TIME_VALUE;
     }
-    made.start(start).end(end).durationMinutes(minutes);
+    boolean endless =
+        wanted.end() == null
+            && minutes == 0
+            && change.follows(ReservationRule.ZERO_DURATIONS_ARE_ENDLESS);
+    made.start(start).end(endless ? NEVER : end).durationMinutes(minutes);
     if (floats) {
       made.floatsBySeconds(Counts.kept(start.getEpochSecond() - now.getEpochSecond()));
     }
@@ -151,7 +158,9 @@ final class ReservationCreation {
     boolean ofPartition = ReservationFlag.PARTITION_NODES.isIn(made.build().flags());
     String name = wanted.partition() == null ? "" : wanted.partition();
     if (name.isEmpty()) {
-      return ofPartition ? SlurmError.ESLURM_INVALID_PARTITION_NAME : null;
+      return ofPartition || isLeftEmpty(change, wanted.partition())
+          ? SlurmError.ESLURM_INVALID_PARTITION_NAME
+          : null;
     }
     if (change.partition(PartitionName.of(name)) == null) {
       return SlurmError.ESLURM_INVALID_PARTITION_NAME;
@@ -160,10 +169,19 @@ final class ReservationCreation {
     return ofPartition && !all ? SlurmError.ESLURM_INVALID_NODE_NAME : null;
   }
 
+  /**
+   * An unset shell variable gives such a value. Ignoring it would reserve for others, or elsewhere.
+   */
+  private static boolean isLeftEmpty(Change change, String text) {
+    return "".equals(text) && change.follows(ReservationRule.EMPTY_NAMES_ARE_REFUSED);
+  }
+
   private static SlurmError people(
       Change change, ReservationChanges wanted, Reservation.Builder made) {
-    String users = ReservationUpdates.orNull(wanted.users());
-    String groups = ReservationUpdates.orNull(wanted.groups());
+    String users =
+        isLeftEmpty(change, wanted.users()) ? "" : ReservationUpdates.orNull(wanted.users());
+    String groups =
+        isLeftEmpty(change, wanted.groups()) ? "" : ReservationUpdates.orNull(wanted.groups());
     String accounts = ReservationUpdates.orNull(wanted.accounts());
     if (users != null && groups != null) {
       return SlurmError.ESLURM_RESERVATION_USER_GROUP;
@@ -175,10 +193,10 @@ final class ReservationCreation {
     if (accounts != null && (!NameList.isUniform(accounts) || areUnknown(change, accounts))) {
       return SlurmError.ESLURM_INVALID_ACCOUNT;
     }
-    if (users != null && !NameList.isUniform(users)) {
+    if (users != null && (users.isEmpty() || !NameList.isUniform(users))) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
-    if (groups != null && wanted.memberIds().isEmpty()) {
+    if (groups != null && (groups.isEmpty() || wanted.memberIds().isEmpty())) {
       return SlurmError.ESLURM_GROUP_ID_MISSING;
     }
     made.users(users).groups(groups).accounts(accounts).memberIds(wanted.memberIds());
@@ -194,6 +212,9 @@ final class ReservationCreation {
 
   private static SlurmError nodes(
       Change change, ReservationChanges wanted, Reservation.Builder made) {
+    if (isLeftEmpty(change, wanted.nodes())) {
+      return SlurmError.ESLURM_INVALID_NODE_NAME;
+    }
     Reservation draft = made.build();
     boolean named = wanted.nodes() != null && !wanted.nodes().isEmpty();
     if (named) {

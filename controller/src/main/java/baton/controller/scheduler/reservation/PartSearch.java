@@ -124,7 +124,8 @@ public final class PartSearch {
   /** When it is to hold, as far as the search is concerned. */
   private static Reservation draft(ReservationChanges wanted, Instant now) {
     long minutes = wanted.durationMinutes();
-    long lasts = minutes == NoVal.NO_VAL || minutes == NoVal.INFINITE ? YEAR_MINUTES : minutes;
+    boolean endless = minutes == 0 || minutes == NoVal.NO_VAL || minutes == NoVal.INFINITE;
+    long lasts = endless ? YEAR_MINUTES : minutes;
     Instant start = Instants.later(now, wanted.start());
     return Reservation.builder()
         .start(start)
