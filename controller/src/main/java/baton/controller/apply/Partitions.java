@@ -204,9 +204,9 @@ final class Partitions {
     set(wanted.allocNodes(), next::allocNodes);
     set(wanted.allowAccounts(), next::allowAccounts);
     set(wanted.allowQos(), next::allowQos);
-    set(wanted.denyAccounts(), next::denyAccounts);
-    set(wanted.denyQos(), next::denyQos);
-    set(isUnknownQos ? null : wanted.qos(), next::qos);
+    setNames(change, wanted.denyAccounts(), next::denyAccounts);
+    setNames(change, wanted.denyQos(), next::denyQos);
+    setNames(change, isUnknownQos ? null : wanted.qos(), next::qos);
     if (wanted.topology() != null) {
       String name = wanted.topology().isEmpty() ? null : wanted.topology();
       if (change.before().groups().topologies().named(name).isEmpty()) {
@@ -259,6 +259,15 @@ final class Partitions {
   private static void set(String wanted, Consumer<String> setter) {
     if (wanted != null) {
       setter.accept(wanted.isEmpty() || wanted.equalsIgnoreCase("ALL") ? null : wanted);
+    }
+  }
+
+  /** The same for a text in which ALL is a name like any other. */
+  private static void setNames(Change change, String wanted, Consumer<String> setter) {
+    if ("ALL".equalsIgnoreCase(wanted) && change.follows(ClusterRule.ALL_CLEARS_ONLY_ALLOW_LISTS)) {
+      setter.accept(wanted);
+    } else {
+      set(wanted, setter);
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.UpdatePartition;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.limit.LimitedCluster;
@@ -74,6 +75,24 @@ final class PartitionsByHandTest {
     Reply reply = change(MAIN, PartitionChanges.builder().qos("ofmian").nodes("n1"));
     assertEquals(accepted, reply.equals(Reply.ACCEPTED));
     assertEquals("ofmain", cluster.state().partitions().require(MAIN).qos());
+  }
+
+  @Test
+  void allIsANameInTheQosAndTheDenyLists() {
+    Fixture plain = Fixture.withNodes(1);
+    PartitionChanges all =
+        PartitionChanges.builder()
+            .name(MAIN)
+            .qos("all")
+            .denyAccounts("all")
+            .denyQos("all")
+            .allowAccounts("all")
+            .build();
+    plain.apply(
+        UpdatePartition.builder().time(plain.now()).caller(Fixture.ROOT).changes(all).build());
+    Partition main = plain.state().partitions().require(MAIN);
+    assertEquals("all all all", main.qos() + " " + main.denyAccounts() + " " + main.denyQos());
+    assertNull(main.allowAccounts());
   }
 
   @Test

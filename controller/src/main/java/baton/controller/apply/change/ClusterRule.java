@@ -114,6 +114,9 @@ public enum ClusterRule implements FormatRule {
   /** scontrol cannot give a second partition a Relative QOS; it could. */
   RELATIVE_QOS_SERVE_ONE_PARTITION(Format.V5),
 
+  /** ALL is an ordinary name in a partition's QOS, DenyAccounts and DenyQos; it cleared them. */
+  ALL_CLEARS_ONLY_ALLOW_LISTS(Format.V5),
+
   /** Jobs for a partition that takes none go to its Alternate; they were refused. */
   ALTERNATE_PARTITIONS_TAKE_JOBS(Format.V5),
 
