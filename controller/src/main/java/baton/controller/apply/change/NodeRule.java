@@ -231,6 +231,9 @@ public enum NodeRule implements FormatRule {
   /** A node whose slurmd says that it rejects credentials is not set down. */
   REJECTING_NODES_KEEP_THEIR_JOBS(Format.V5),
 
+  /** An update with an empty NodeAddr or NodeHostname is refused; the rest of it applied. */
+  EMPTY_ADDRESSES_ARE_REFUSED(Format.V5),
+
   /** SlurmdParameters=config_override counts like config_overrides. */
   CONFIG_OVERRIDE_MAY_BE_SINGULAR(Format.V5),
 

@@ -58,8 +58,8 @@ public final class NodeUpdates {
     List<String> addresses = hosts(command.nodeAddresses(), command);
     List<String> hostNames = hosts(command.nodeHostNames(), command);
     boolean unreadable =
-        (isGiven(command.nodeAddresses()) && addresses == null)
-            || (isGiven(command.nodeHostNames()) && hostNames == null);
+        (isGiven(change, command.nodeAddresses()) && addresses == null)
+            || (isGiven(change, command.nodeHostNames()) && hostNames == null);
     if (unreadable) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
     }
@@ -141,13 +141,14 @@ public final class NodeUpdates {
         .toList();
   }
 
-  private static boolean isGiven(String text) {
-    return text != null && !text.isEmpty();
+  private static boolean isGiven(Change change, String text) {
+    return text != null
+        && (!text.isEmpty() || change.follows(NodeRule.EMPTY_ADDRESSES_ARE_REFUSED));
   }
 
   /** One host for each node; null if none are given, or not as many. */
   private static List<String> hosts(String text, UpdateNodes command) {
-    HostList hosts = isGiven(text) ? NamedNodes.hosts(text) : null;
+    HostList hosts = text == null || text.isEmpty() ? null : NamedNodes.hosts(text);
     return hosts == null || hosts.size() != command.nodes().size() ? null : hosts.hosts();
   }
 
