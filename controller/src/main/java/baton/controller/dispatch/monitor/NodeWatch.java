@@ -26,6 +26,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.Instants;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnsavedBoot;
@@ -39,6 +40,7 @@ import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.time.Duration;
 import java.time.Instant;
@@ -476,12 +478,20 @@ public final class NodeWatch implements Worker {
 
   private static boolean isAlive(Node node) {
     return !node.registration().isEmpty()
+        && node.baseState() != NodeState.FUTURE
         && !NodeLifecycle.hasAny(node, NodeFlag.NO_RESPOND.bit() | NOT_TO_BE_ASKED);
   }
 
   private static boolean isChecked(Set<HealthCheck.Word> words, ClusterState state, Node node) {
+    if (NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION)
+        && Behaviour.HEALTH_CHECKS_SKIP_INVALID_NODES.in(EmulatedRelease.of(state.config()))) {
+      return false;
+    }
     if (words.contains(HealthCheck.Word.ANY)) {
       return true;
+    }
+    if (NodeLifecycle.isDown(node)) {
+      return false;
     }
     long held = 0;
     for (Holding holding : state.holdingsOn(node.name())) {

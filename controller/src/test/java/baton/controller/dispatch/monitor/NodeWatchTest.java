@@ -60,6 +60,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who asks nodes for a sign of life, and when. */
 final class NodeWatchTest {
@@ -586,6 +588,32 @@ final class NodeWatchTest {
     log.show(state -> state.with(up.toBuilder().flags(0).build()));
     pass(10);
     assertEquals(1, channel.all(MessageType.REQUEST_HEALTH_CHECK).size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05,IDLE,IDLE,false,true",
+    "22.05,IDLE,DOWN,false,false",
+    "23.02,NONDRAINED_IDLE,DOWN,false,false",
+    "22.05,ANY,DOWN,false,true",
+    "22.05,ANY,FUTURE,false,false",
+    "23.02,ANY,IDLE,true,true",
+    "23.11,ANY,IDLE,true,false"
+  })
+  void healthChecksPassOverSomeNodes(
+      String release, HealthCheck.Word word, NodeState base, boolean invalid, boolean checked) {
+    ClusterConfig config = log.state().config().toBuilder().release(release).build();
+    log.apply(Configure.builder().time(time.now()).config(config).build());
+    Node node =
+        log.state().nodes().require(N1).toBuilder()
+            .baseState(base)
+            .flags(invalid ? NodeFlag.INVALID_REGISTRATION.bit() : 0)
+            .registration(List.of(NodeRegistration.builder().node(N1).build()))
+            .build();
+    log.show(state -> state.with(node));
+    healthCheck = new HealthCheck("/check", Duration.ofSeconds(1), Set.of(word));
+    pass(3);
+    assertEquals(checked, !channel.all(MessageType.REQUEST_HEALTH_CHECK).isEmpty());
   }
 
   @Test

@@ -556,6 +556,8 @@ public enum Behaviour {
   INACTIVITY_BEGINS_WITH_A_MISSED_PING(V26_05),
   /** A drained or maintained node is not down when it was rebooted. */
   DRAINED_NODES_MAY_REBOOT(V23_11),
+  /** A node with INVALID_REG gets no periodic health check (slurmctld/ping_nodes.c). */
+  HEALTH_CHECKS_SKIP_INVALID_NODES(V23_11),
   /**
    * A reconfiguration may remove nodes. Before, slurmctld exits and ends no job (read_config.c).
    */
