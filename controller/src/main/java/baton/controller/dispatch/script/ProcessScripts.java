@@ -5,6 +5,7 @@ import baton.controller.process.ProcessTree;
 import baton.controller.process.StartObstacle;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,14 +107,18 @@ public final class ProcessScripts implements ScriptRunner {
       Map<String, String> variables = builder.environment();
       variables.clear();
       for (String variable : environment) {
-        int equals = variable.indexOf('=');
-        variables.put(variable.substring(0, equals), variable.substring(equals + 1));
+        // A job's text must not keep the program from starting. For slurmctld, it ends at a NUL.
+        String[] parts = variable.split("\0", 2)[0].split("=", 2);
+        if (parts.length == 2) {
+          variables.put(parts[0], parts[1]);
+        }
       }
       variables.computeIfPresent(
           CONF, (name, path) -> path.isEmpty() ? slurmConf.toString() : path);
       if (variables.containsKey(RESUME_FILE)) {
         resumeFile = Files.createTempFile("baton-resume-", ".json");
-        Files.writeString(resumeFile, variables.get(RESUME_FILE));
+        // writeString would refuse a job's bytes that are not UTF-8
+        Files.write(resumeFile, variables.get(RESUME_FILE).getBytes(StandardCharsets.UTF_8));
         variables.put(RESUME_FILE, resumeFile.toString());
       }
       builder.redirectInput(NOTHING).redirectErrorStream(true);

@@ -1,6 +1,7 @@
 package baton.controller.dispatch.script;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ProcessScriptsTest {
   @TempDir Path directory;
+
+  private static boolean succeeds(String script, String... environment) {
+    CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
+    new ProcessScripts(Runnable::run, null, ProcessBuilder::start)
+        .run(List.of("/bin/sh", "-c", script), List.of(environment), null, succeeded::complete);
+    return succeeded.join();
+  }
+
+  @Test
+  void aVariableEndsAtItsFirstNul() {
+    assertTrue(succeeds("test \"$NAME\" = a", "NAME=a\0b", "SPANK_\0X=1"));
+  }
+
+  @Test
+  void theResumeFileReplacesBytesThatAreNotUtf8() {
+    String script = "read -r text <\"$SLURM_RESUME_FILE\"; test \"$text\" = 'caf?'";
+    assertTrue(succeeds(script, "SLURM_RESUME_FILE=caf\udce9"));
+  }
 
   @Test
   void aKilledScriptDoesNotRunItsNextCommand() {
