@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** srun asks for a step of one task in a job of two nodes. */
 class StepCreationTest {
@@ -61,9 +62,13 @@ class StepCreationTest {
   }
 
   private Answer ask(Release srun, int flags, String tresPerTask) {
+    return ask(srun, NoVal.NO_VAL, flags, tresPerTask);
+  }
+
+  private Answer ask(Release srun, long stepId, int flags, String tresPerTask) {
     JobStepCreateRequest asked =
         JobStepCreateRequest.builder()
-            .stepId(StepId.builder().jobId(JobId.of(1)).stepId(NoVal.NO_VAL).build())
+            .stepId(StepId.builder().jobId(JobId.of(1)).stepId(stepId).build())
             .userId(Uid.of(OWNER))
             .minNodes(1)
             .maxNodes(1)
@@ -74,6 +79,15 @@ class StepCreationTest {
             .tresPerTask(tresPerTask)
             .build();
     return controller.ask(srun, MessageType.REQUEST_JOB_STEP_CREATE, asked, OWNER);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0xfffffffbL, 0xfffffffcL})
+  void noStepGetsTheIdOfTheBatchOrExternStep(long stepId) {
+    start();
+    assertEquals(
+        Answer.returnCode(SlurmError.ESLURM_DUPLICATE_STEP_ID),
+        ask(Release.V26_05, stepId, 0, null));
   }
 
   @Test

@@ -11,6 +11,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Step;
+import baton.controller.model.StepKey;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.query.StepAnswers;
 import baton.controller.rpc.handler.EarlierRuns;
@@ -80,6 +81,10 @@ public final class StepHandlers {
       // srun would report success and go, and nobody would launch the step
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_FEATURE);
     }
+    if (namesSpecialStep(asked, jobId)) {
+      // on the node, the new step would take the place of the job's batch or extern step
+      return Replies.refusedNow(SlurmError.ESLURM_DUPLICATE_STEP_ID);
+    }
     CreateStep command =
         CreateStep.builder()
             .time(context.now())
@@ -98,6 +103,14 @@ public final class StepHandlers {
                 ? created(request, made.step())
                 : Replies.now(Replies.done(reply)))
         .thenCompose(Function.identity());
+  }
+
+  /** An interactive step gets its own id, whichever it names. */
+  private static boolean namesSpecialStep(JobStepCreateRequest asked, JobId jobId) {
+    long named = asked.stepId().stepId();
+    return named != NoVal.NO_VAL
+        && !StepKey.of(jobId, named).isNumbered()
+        && !StepFlag.INTERACTIVE.isIn(asked.flags());
   }
 
   /** Sends the client to the job's step manager, if it has one: that numbers the steps. */
