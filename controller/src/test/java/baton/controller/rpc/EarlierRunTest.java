@@ -367,10 +367,21 @@ final class EarlierRunTest {
     assertNull(job().launchGivenUpTime());
     giveUp(Release.V26_05, JobFlag.LAUNCH_FAILED.bit(), job().sluid().value());
     assertNotNull(job().launchGivenUpTime());
+    assertEquals(JobState.RUNNING, job().state(), "the launch may be a duplicate");
     CompleteBatchScript script =
         CompleteBatchScript.builder().stepId(step(BATCH_STEP, first)).nodeName("n1").build();
     ask(OF_N1, Release.V26_05, MessageType.REQUEST_COMPLETE_BATCH_SCRIPT, script);
     assertEquals(JobState.RUNNING, job().state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V26_05, false, PENDING", "V26_05, true, RUNNING", "V24_11, false, RUNNING"})
+  void aFailedLaunchOfThisRunNeedsNoConfirmation(Release release, boolean earlier, JobState state) {
+    long first = restartOnN1();
+    sendLaunch();
+    asked.put(job().toBuilder().launchState(LaunchState.ACCEPTED).build());
+    giveUp(release, JobFlag.LAUNCH_FAILED.bit(), earlier ? first : job().sluid().value());
+    assertEquals(state, job().state());
   }
 
   private static JobRequest.Builder batch() {

@@ -27,6 +27,8 @@ public enum LaunchRule implements FormatRule {
   /** No job waits for good for a message about its prolog from a slurmd that has ended. */
   PROLOGS_END_WITH_THEIR_SLURMD(Format.V5),
 
+  /** A restarted job's launch may fail on any of its nodes, and beside an extern step. */
+  RESTARTS_FAIL_LIKE_FIRST_RUNS(Format.V5),
   /** A job that a SPANK plugin blames fails, and its node stays in service. */
   SPANK_PLUGINS_MAY_FAIL_JOBS(Format.V5),
 

@@ -6,6 +6,7 @@ import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.RequeueJob;
 import baton.controller.model.EffectKind;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -15,6 +16,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Instants;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -84,6 +86,22 @@ public final class FailedLaunch {
     }
   }
 
+  /** A node asks to requeue a restarted job. It is obeyed at once only if it names this run. */
+  static Reply reported(Change change, Job job, RequeueJob command) {
+    // slurmd names the leader of a heterogeneous job, but with its own component's SLUID
+    boolean namesThisRun =
+        !command.sluid().isNone()
+            && HetGroups.of(change.state(), job).stream()
+                .anyMatch(one -> one.sluid().equals(command.sluid()));
+    // before its answer, slurmd also asks this for a duplicate, or if the sender has gone
+    boolean isUnanswered = job.launchState() == LaunchState.SENDING || wasSlurmctlds(change, job);
+    if (!namesThisRun || isUnanswered || !mayFail(change, job)) {
+      return noted(change, job);
+    }
+    giveUp(change, job, JobFlag.NO_ENVIRONMENT.isIn(command.flags()));
+    return Reply.ACCEPTED;
+  }
+
   /**
    * A node says that a job could not be started which was started before: it may mean the earlier
    * start, and this one must not die of it. What the node has of the job will tell.
@@ -125,6 +143,67 @@ public final class FailedLaunch {
             || (!seen.isBefore(job.launchGivenUpTime()) && !mayStartYet(change, job, seen)));
   }
 
+  /**
+   * The same for a batch host that lists other steps of the job, but no script. With RunInJob, the
+   * extern step is there while its prolog runs.
+   */
+  public static boolean isConfirmedBesideSteps(
+      Change change, Job job, NodeRegistration said, Instant seen) {
+    return change.follows(LaunchRule.RESTARTS_FAIL_LIKE_FIRST_RUNS)
+        && isConfirmed(change, job, said, seen)
+        && (isTold(said) || !UnseenScript.mayBeInProlog(job, said.node()));
+  }
+
+  /**
+   * Whether a note outlasts a registration that lists the job. Only the script refutes it, and even
+   * that not while another node may be about to confirm it.
+   */
+  public static boolean staysNoted(Change change, Job job, boolean listsScript) {
+    return change.follows(LaunchRule.RESTARTS_FAIL_LIKE_FIRST_RUNS)
+        && job.launchGivenUpTime() != null
+        && (!listsScript || mayBeOfAnotherNode(change, job));
+  }
+
+  private static boolean mayBeOfAnotherNode(Change change, Job leader) {
+    Instant noted = leader.launchGivenUpTime();
+    return noted != null
+        && change.now().isBefore(noted.plusSeconds(change.config().messageTimeoutSeconds()))
+        && (HetGroups.isComponent(leader) || Holding.heldBy(leader).size() > 1);
+  }
+
+  /**
+   * Gives a run up if a node other than its batch host confirms a note. The script may be running,
+   * and the failed prolog may be an earlier run's. So this run must be waiting for a prolog there.
+   *
+   * @param job any component, of which the node lists nothing
+   */
+  public static void giveUpIfPrologFailed(Change change, Job job, NodeRegistration said) {
+    if (said.status() != SlurmError.ESLURMD_PROLOG_FAILED.number()
+        || !change.follows(LaunchRule.RESTARTS_FAIL_LIKE_FIRST_RUNS)) {
+      return;
+    }
+    Job leader = HetGroups.withOthers(change.state(), job).getFirst();
+    if (mayFail(change, leader)
+        && JobLifecycle.isActive(job)
+        && !said.node().equals(leader.batchHost())
+        && mayBeOfAnotherNode(change, leader)
+        && mayAwaitProlog(change, job, said.node())) {
+      giveUp(change, leader, false);
+    }
+  }
+
+  /** The prologs that no node reports: those under NoHold, and those that a step starts. */
+  private static boolean mayAwaitProlog(Change change, Job job, NodeName node) {
+    if (JobLaunch.hasPrologAtAllocation(change)) {
+      Instant ordered = Instants.later(job.startTime(), job.launchTime());
+      return JobLaunch.isNotHeld(change)
+          && change.now().isBefore(ordered.plus(UnseenScript.preparation(change.config())));
+    }
+    return change.stepsOf(job.id()).stream()
+        .flatMap(step -> step.shares().stream())
+        .anyMatch(share -> share.node().equals(node));
+  }
+
   /** True if the node must be asked again, because the script has had too little time. */
   public static boolean isOpen(Change change, Job job, NodeName node, Instant seen) {
     return isNoted(change, job, node)
@@ -164,12 +243,16 @@ public final class FailedLaunch {
           change, NextRun.again(change, job).build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
       return;
     }
-    giveUp(change, job, said.status() == SlurmError.ESLURMD_SETUP_ENVIRONMENT_ERROR.number());
+    // the releases that send this status treat it like any other failure
+    boolean withoutEnvironment =
+        said.status() == SlurmError.ESLURMD_SETUP_ENVIRONMENT_ERROR.number()
+            && !change.follows(LaunchRule.RESTARTS_FAIL_LIKE_FIRST_RUNS);
+    giveUp(change, job, withoutEnvironment);
   }
 
   /**
    * A prolog of this run has failed. Its node asks for the requeue next, but for a restarted job
-   * that is only {@link #noted}, and no node but the script's can confirm it.
+   * that is only {@link #noted}, and this report proves more than a registration.
    */
   static void prologFailed(Change change, Job job, NodeName node) {
     Job leader = HetGroups.withOthers(change.state(), job).get(0);

@@ -302,7 +302,7 @@ public final class JobLaunch {
   }
 
   /** PrologFlags=NoHold: the client may go on while prologs run. */
-  private static boolean isNotHeld(Change change) {
+  static boolean isNotHeld(Change change) {
     return PrologFlag.NO_HOLD.isIn(change.config().prologFlags());
   }
 

@@ -47,7 +47,7 @@ public final class Requeueing {
     boolean nodeFailed = FailedLaunch.isMeant(command);
     boolean heldByRule = change.follows(JobRule.FAILED_LAUNCHES_HOLD_JOBS) && nodeFailed;
     if (heldByRule && job.restartCount() > 0) {
-      return FailedLaunch.noted(change, job);
+      return FailedLaunch.reported(change, job, command);
     }
     SlurmError refusal = refusal(change, job, command);
     if (refusal == SlurmError.ESLURM_DISABLED && nodeFailed && isLastTask(change, job)) {

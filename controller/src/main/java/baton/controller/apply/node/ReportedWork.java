@@ -100,13 +100,10 @@ final class ReportedWork {
         change,
         node.name(),
         job -> {
-          // its external step may be there, and its script never have been sent, or have ended
-          boolean isToShow = job.unseen() && node.name().equals(job.batchHost());
-          boolean needsScript =
-              isToShow
-                  || (job.completionDoubtTime() != null && node.name().equals(job.batchHost()));
-          if ((needsScript ? scripts : alive).contains(job.id())) {
-            endDoubts(change, job, isToShow);
+          if ((ListedJobs.needsScript(job, node.name()) ? scripts : alive).contains(job.id())) {
+            if (ListedJobs.shown(change, job, said, seen, scripts.contains(job.id()))) {
+              missed.add(job.id());
+            }
           } else if (FailedLaunch.isConfirmed(change, job, said, seen)) {
             FailedLaunch.confirmed(change, job, said);
           } else if (isMissing(job, node.name(), seen, graceSeconds(change, job, node, said))) {
@@ -120,27 +117,14 @@ final class ReportedWork {
             }
           } else if (isInDoubt(change, job, said, seen)) {
             missed.add(job.id());
+          } else {
+            FailedLaunch.giveUpIfPrologFailed(change, job, said);
           }
         });
     compareSteps(change, node, said);
     DroppedPrologs.check(change, said);
     ForgottenPrologs.repeat(change, node, said, alive);
     return !missed.isEmpty();
-  }
-
-  /** The node has shown the job. */
-  private static void endDoubts(Change change, Job job, boolean isToShow) {
-    if (job.launchGivenUpTime() != null || job.missedTime() != null || isToShow || job.restored()) {
-      change.put(
-          job.toBuilder()
-              .launchGivenUpTime(null)
-              .missedTime(null)
-              .restored(false)
-              .restartInDoubt(job.restartInDoubt() && !(isToShow && JobLifecycle.isActive(job)))
-              .unseen(job.unseen() && !isToShow)
-              .mayBeUnsent(job.mayBeUnsent() && !isToShow));
-    }
-    RestoredJobs.confirmComponents(change, job);
   }
 
   private static void compareSteps(Change change, Node node, NodeRegistration said) {

@@ -13,6 +13,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.KillFlag;
+import baton.controller.model.job.Sluid;
 import baton.controller.rpc.handler.EarlierRuns;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
@@ -298,6 +299,10 @@ public final class JobHandlers {
         return Replies.now(Answer.success());
       }
     }
+    boolean namesRun =
+        launchFailed
+            && Behaviour.MESSAGES_NAME_THEIR_RUN.in(request.release())
+            && state.facts().format().atLeast(Format.V5);
     RequeueJob command =
         RequeueJob.builder()
             .time(context.now())
@@ -306,6 +311,7 @@ public final class JobHandlers {
             .arrayTasks(target.get().arrayTasks())
             .alone(target.get().alone())
             .flags(asked.flags() | (launchFailed ? JobFlag.LAUNCH_FAILED.bit() : 0))
+            .sluid(namesRun ? Sluid.of(asked.sluid()) : Sluid.NONE)
             .build();
     return context.commands().submit(command).thenApply(Replies::done);
   }
