@@ -29,6 +29,8 @@ public enum LaunchRule implements FormatRule {
 
   /** A restarted job's launch may fail on any of its nodes, and beside an extern step. */
   RESTARTS_FAIL_LIKE_FIRST_RUNS(Format.V5),
+  /** A prolog that fails before the launch is answered holds the job like any other. */
+  EARLY_PROLOG_FAILURES_HOLD_JOBS(Format.V5),
   /** A job that a SPANK plugin blames fails, and its node stays in service. */
   SPANK_PLUGINS_MAY_FAIL_JOBS(Format.V5),
 

@@ -278,6 +278,37 @@ public final class FailedLaunch {
     JobEnd.end(change, next, JobState.PENDING, EffectKind.TERMINATE_JOB);
   }
 
+  /**
+   * The same for a first run, which only its own prolog can have revoked. slurmctld fails the job,
+   * and then obeys the node's request to requeue it. Baton requeues no ended job for a node.
+   *
+   * @return false if the job is to fail
+   */
+  static boolean requeueIfRevokedByProlog(Change change, Job job) {
+    boolean requeues =
+        change.follows(LaunchRule.EARLY_PROLOG_FAILURES_HOLD_JOBS)
+            && JobLaunch.hasPrologAtAllocation(change)
+            && (job.request().requeue() || isForced(change));
+    if (requeues) {
+      giveUp(change, job, false);
+    }
+    return requeues;
+  }
+
+  /** True if a node of any component has reported that this run's prolog has failed. */
+  static boolean hasFailedProlog(Change change, Job job) {
+    return HetGroups.withOthers(change.state(), job).stream()
+        .anyMatch(one -> one.prologFailureTime() != null);
+  }
+
+  /** Under NoHold, only the next registration tells a failed prolog from an unanswered launch. */
+  static boolean mayBeOfUnreportedProlog(Change change, Job job) {
+    return change.follows(LaunchRule.EARLY_PROLOG_FAILURES_HOLD_JOBS)
+        && JobLaunch.hasPrologAtAllocation(change)
+        && JobLaunch.isNotHeld(change)
+        && job.launchState() == LaunchState.SENDING;
+  }
+
   private static void giveUp(Change change, Job job, boolean withoutEnvironment) {
     if (!job.request().requeue() && !isForced(change)) {
       JobEnd.end(change, job, JobState.CANCELLED, EffectKind.TERMINATE_JOB);

@@ -180,6 +180,10 @@ public final class LaunchResults {
       FailedLaunch.revoked(change, job);
       return;
     }
+    if (code == SlurmError.ESLURMD_CREDENTIAL_REVOKED.number()
+        && FailedLaunch.requeueIfRevokedByProlog(change, job)) {
+      return;
+    }
     Job failed =
         job.toBuilder()
             .launchState(LaunchState.ENDED)
@@ -213,7 +217,7 @@ public final class LaunchResults {
         if (Behaviour.FAILED_PROLOGS_HAVE_EXIT_CODES.in(EmulatedRelease.of(change.config()))) {
           change.put(change.job(job.id()).toBuilder().exitCode(command.returnCode()));
         }
-        if (!job.request().batch() && change.follows(LaunchRule.PROLOGS_END_WITH_THEIR_SLURMD)) {
+        if (change.follows(LaunchRule.PROLOGS_END_WITH_THEIR_SLURMD)) {
           change.put(change.job(job.id()).toBuilder().prologFailureTime(change.now()));
         }
         if (left.size() != job.prologNodes().size()) {

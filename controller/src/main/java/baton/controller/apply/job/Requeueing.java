@@ -49,6 +49,9 @@ public final class Requeueing {
     if (heldByRule && job.restartCount() > 0) {
       return FailedLaunch.reported(change, job, command);
     }
+    if (heldByRule && FailedLaunch.mayBeOfUnreportedProlog(change, job)) {
+      return FailedLaunch.noted(change, job);
+    }
     SlurmError refusal = refusal(change, job, command);
     if (refusal == SlurmError.ESLURM_DISABLED && nodeFailed && isLastTask(change, job)) {
       // slurmd would cancel it next, by the id that also names its array
@@ -106,11 +109,12 @@ public final class Requeueing {
 
   /**
    * slurmd gives a launch up when the controller that sent it is gone before its answer, and asks
-   * to hold the job. Nothing is wrong with the job, nor with the node: it may run again. A launch
-   * whose prolog failed had been answered before.
+   * to hold the job. Nothing is wrong with the job, nor with the node: it may run again. A prolog
+   * at the allocation may fail before the answer too, but its node has reported that first.
    */
   private static boolean isOfUnansweredLaunch(Change change, Job job, RequeueJob command) {
     return FailedLaunch.isMeant(command)
+        && !FailedLaunch.hasFailedProlog(change, job)
         && (job.launchState() == LaunchState.SENDING
             || (FailedLaunch.wasSlurmctlds(change, job) && isOfBatchHost(change, job)));
   }

@@ -171,6 +171,7 @@ public final class AllocationHandlers {
   private boolean awaitsCancellation(ClusterState state, Job job) {
     long longestSeconds = MESSAGES_TO_CANCEL * state.config().messageTimeoutSeconds();
     return JobLifecycle.isActive(job)
+        && !job.request().batch()
         && job.prologFailureTime() != null
         && context.now().isBefore(job.prologFailureTime().plusSeconds(longestSeconds));
   }

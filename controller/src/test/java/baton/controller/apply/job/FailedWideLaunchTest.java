@@ -27,6 +27,8 @@ import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A launch on two nodes fails, and the messages about that come in any order. */
 class FailedWideLaunchTest {
@@ -135,6 +137,59 @@ class FailedWideLaunchTest {
     startAgain();
     giveUp(HetGroups.of(cluster.state(), job()).getLast().sluid());
     assertHeld();
+  }
+
+  @Test
+  void aFirstRunIsHeldIfItsPrologRevokesTheLaunch() {
+    start(ALLOC, true);
+    answer(SlurmError.ESLURMD_CREDENTIAL_REVOKED);
+    endProlog(N1, PROLOG_FAILED);
+    giveUp(Sluid.NONE);
+    assertHeld();
+  }
+
+  @Test
+  void itFailsIfItMayNotBeRequeued() {
+    start(ALLOC, false);
+    answer(SlurmError.ESLURMD_CREDENTIAL_REVOKED);
+    assertEquals(JobState.FAILED, job().state());
+  }
+
+  @Test
+  void aPrologThatFailsBeforeTheAnswerHoldsTheJob() {
+    start(ALLOC, true);
+    endProlog(N2, PROLOG_FAILED);
+    giveUp(Sluid.NONE);
+    assertHeld();
+  }
+
+  @Test
+  void andRequeuesNoJobThatForbidsIt() {
+    cluster.configure(config -> config.prologFlags(ALLOC));
+    cluster.accepted(Fixture.batch().requeue(false));
+    cluster.schedule();
+    cluster.sendLaunch(JOB);
+    endProlog(N1, PROLOG_FAILED);
+    assertEquals(Reply.rejected(SlurmError.ESLURM_DISABLED), giveUp(Sluid.NONE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void underNoHoldTheRegistrationTellsOfIt(String node) {
+    start(NO_HOLD, true);
+    giveUp(Sluid.NONE);
+    register(NodeName.of(node), PROLOG_FAILED);
+    assertHeld();
+  }
+
+  @Test
+  void anUnansweredLaunchUnderNoHoldHoldsNoJob() {
+    start(NO_HOLD, true);
+    giveUp(Sluid.NONE);
+    register(N1, SlurmError.SLURM_COMMUNICATIONS_SEND_ERROR);
+    cluster.loseLaunch(JOB);
+    assertEquals(JobState.PENDING, job().state());
+    assertTrue(job().priority() > 0);
   }
 
   private Job job() {
