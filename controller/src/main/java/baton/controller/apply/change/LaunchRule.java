@@ -31,6 +31,8 @@ public enum LaunchRule implements FormatRule {
   RESTARTS_FAIL_LIKE_FIRST_RUNS(Format.V5),
   /** A prolog that fails before the launch is answered holds the job like any other. */
   EARLY_PROLOG_FAILURES_HOLD_JOBS(Format.V5),
+  /** A failed prolog or environment drains no node that is in the state FAIL. */
+  FAILED_LAUNCHES_DRAIN_NO_FAILING_NODE(Format.V5),
   /** A job that a SPANK plugin blames fails, and its node stays in service. */
   SPANK_PLUGINS_MAY_FAIL_JOBS(Format.V5),
 

@@ -1,6 +1,7 @@
 package baton.controller.apply.health;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.LaunchRule;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
@@ -18,7 +19,16 @@ public final class Draining {
     drain(change, name, reason, change.config().slurmUserUid());
   }
 
-  /** The same in another name than SlurmUser's. */
+  /** The same after a failed prolog or environment. A node in the state FAIL stays as it is. */
+  public static void afterFailedLaunch(Change change, NodeName name, String reason) {
+    Node node = change.node(name);
+    boolean isFailing = node != null && NodeLifecycle.has(node, NodeFlag.FAIL);
+    if (!isFailing || !change.follows(LaunchRule.FAILED_LAUNCHES_DRAIN_NO_FAILING_NODE)) {
+      drain(change, name, reason);
+    }
+  }
+
+  /** Drains it in another name than SlurmUser's. */
   public static void drain(Change change, NodeName name, String reason, Uid author) {
     Node node = change.node(name);
     if (node == null

@@ -211,7 +211,7 @@ public final class LaunchResults {
       }
     }
     if (command.returnCode() != 0 && FailedLaunch.mayFail(change, job)) {
-      Draining.drain(change, command.node(), "Prolog error");
+      Draining.afterFailedLaunch(change, command.node(), "Prolog error");
       if (change.follows(JobRule.FAILED_LAUNCHES_HOLD_JOBS)) {
         // its slurmd asks for the requeue next, or for the end of a job that is not to be requeued
         if (Behaviour.FAILED_PROLOGS_HAVE_EXIT_CODES.in(EmulatedRelease.of(change.config()))) {

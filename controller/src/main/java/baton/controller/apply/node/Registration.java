@@ -133,9 +133,9 @@ public final class Registration {
       }
       refuse(change, node.name(), fault);
     } else if (said.status() == SlurmError.ESLURMD_PROLOG_FAILED.number()) {
-      Draining.drain(change, node.name(), "Prolog error");
+      Draining.afterFailedLaunch(change, node.name(), "Prolog error");
     } else if (said.status() == SlurmError.ESLURMD_SETUP_ENVIRONMENT_ERROR.number()) {
-      Draining.drain(change, node.name(), "Job env setup error");
+      Draining.afterFailedLaunch(change, node.name(), "Job env setup error");
     } else {
       accept(change, node, rebooted);
     }

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,8 +21,10 @@ import baton.controller.model.NodeName;
 import baton.controller.model.RunningStep;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.Sluid;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
@@ -190,6 +193,16 @@ class FailedWideLaunchTest {
     cluster.loseLaunch(JOB);
     assertEquals(JobState.PENDING, job().state());
     assertTrue(job().priority() > 0);
+  }
+
+  @Test
+  void aFailedPrologDrainsNoFailingNode() {
+    start(ALLOC, true);
+    cluster.setNode(N2, NodeFlag.FAIL.bit());
+    endProlog(N2, PROLOG_FAILED);
+    register(N2, PROLOG_FAILED);
+    register(N2, SlurmError.ESLURMD_SETUP_ENVIRONMENT_ERROR);
+    assertFalse(NodeLifecycle.has(cluster.state().nodes().require(N2), NodeFlag.DRAIN));
   }
 
   private Job job() {
