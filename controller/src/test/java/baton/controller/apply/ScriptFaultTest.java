@@ -75,12 +75,14 @@ final class ScriptFaultTest {
     assertTrue(cluster.job(id).priority() != 0);
   }
 
-  @Test
-  void aJobThatFailsSoTooOftenIsHeld() {
-    cluster.configure(config -> config.maxBatchRequeue(1));
+  @ParameterizedTest
+  @CsvSource({"22.05,", "23.02, launch failure limit exceeded requeued held"})
+  void aJobThatFailsSoTooOftenIsHeld(String release, String description) {
+    cluster.configure(config -> config.release(release).maxBatchRequeue(1));
     JobId id = started();
     end(id, SlurmError.ESLURMD_FORK_FAILED);
     assertEquals(JobReason.MAX_REQUEUE, cluster.job(id).reason());
+    assertEquals(description, cluster.job(id).stateDescription());
     assertEquals(0, cluster.job(id).priority());
   }
 

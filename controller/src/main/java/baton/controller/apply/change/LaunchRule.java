@@ -33,6 +33,8 @@ public enum LaunchRule implements FormatRule {
   EARLY_PROLOG_FAILURES_HOLD_JOBS(Format.V5),
   /** A failed prolog or environment drains no node that is in the state FAIL. */
   FAILED_LAUNCHES_DRAIN_NO_FAILING_NODE(Format.V5),
+  /** A job that lost runs have brought to MaxBatchRequeue is described as in slurmctld. */
+  REQUEUE_LIMITS_ARE_DESCRIBED(Format.V5),
   /** A job that a SPANK plugin blames fails, and its node stays in service. */
   SPANK_PLUGINS_MAY_FAIL_JOBS(Format.V5),
 

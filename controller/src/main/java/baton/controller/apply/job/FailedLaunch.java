@@ -35,6 +35,7 @@ import java.time.Instant;
 public final class FailedLaunch {
   static final String HELD = "launch failed requeued held";
   static final String HELD_WITHOUT_ENVIRONMENT = "user env retrieval failed requeued held";
+  static final String HELD_AT_LIMIT = "launch failure limit exceeded requeued held";
 
   private FailedLaunch() {}
 
@@ -75,7 +76,7 @@ public final class FailedLaunch {
           .stateFlags(job.stateFlags() | JobFlag.REQUEUE_HOLD.bit())
           .priority(0)
           .reason(JobReason.MAX_REQUEUE)
-          .stateDescription("launch failure limit exceeded requeued held");
+          .stateDescription(HELD_AT_LIMIT);
       return;
     }
     next.batchFailures(failures);

@@ -188,10 +188,13 @@ public final class Requeueing {
     boolean tooOften = failures >= change.config().maxBatchRequeue();
     Job.Builder next = job.toBuilder().batchFailures(tooOften ? 0 : failures);
     if (tooOften) {
+      boolean isDescribed =
+          change.follows(LaunchRule.REQUEUE_LIMITS_ARE_DESCRIBED)
+              && Behaviour.REQUEUE_LIMITS_ARE_DESCRIBED.in(EmulatedRelease.of(change.config()));
       next.stateFlags(job.stateFlags() | JobFlag.REQUEUE_HOLD.bit())
           .priority(0)
           .reason(JobReason.MAX_REQUEUE)
-          .stateDescription(null);
+          .stateDescription(isDescribed ? FailedLaunch.HELD_AT_LIMIT : null);
     }
     return next;
   }

@@ -307,6 +307,8 @@ public enum Behaviour {
   FAILED_NODES_ARE_EXIT_CODES(V24_11),
   /** A node that misses a job's script is its failed node (_purge_missing_jobs, from 23.11.5). */
   LOST_SCRIPTS_NAME_THEIR_NODE(V23_11),
+  /** A job that is held at MaxBatchRequeue has a description (_handle_requeue_limit). */
+  REQUEUE_LIMITS_ARE_DESCRIBED(V23_02),
   /** A job that makes way for reservations (--signal=R:) wants a PreemptMode (job_mgr.c). */
   YIELDING_JOBS_WANT_PREEMPTION(V24_11),
   /** Such a job has the mode CANCEL instead of OFF or SUSPEND (preempt.c). */
