@@ -179,7 +179,14 @@ public final class StartLimits {
 
   /** True if the job has a QOS that it may no longer use. */
   public boolean lacksQos(Job job) {
-    return allowed && !job.qosId().equals(QosId.NONE) && !mayUseQos(job);
+    return !job.qosId().equals(QosId.NONE) && (allowed ? !mayUseQos(job) : hasDeletedQos(job));
+  }
+
+  /** Its limits have gone with it, so the jobs that they held back would all start. */
+  private boolean hasDeletedQos(Job job) {
+    return known
+        && state.facts().format().atLeast(Format.V5)
+        && !accounting.qos().contains(job.qosId());
   }
 
   /** True if limits on minutes may shorten the job instead of holding it. */

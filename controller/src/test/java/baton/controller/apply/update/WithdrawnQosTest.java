@@ -1,5 +1,7 @@
 package baton.controller.apply.update;
 
+import java.util.List;
+import baton.controller.command.AccountingChanged;
 import static baton.controller.apply.update.AccountedCluster.HIGH;
 import static baton.controller.apply.update.AccountedCluster.NORMAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,6 +38,17 @@ final class WithdrawnQosTest {
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(job).state());
     assertEquals(JobState.RUNNING, cluster.job(array).state());
+  }
+
+  @Test
+  void aJobOfADeletedQosWaitsEvenIfOnlyLimitsAreEnforced() {
+    cluster.configure(config -> config.accountingStorageEnforce(0x3));
+    JobId deleted = cluster.accepted(Fixture.batch().qos("high"));
+    JobId foreign = cluster.accepted(Fixture.batch().qos("secret"));
+    cluster.apply(AccountingChanged.builder().time(cluster.now()).removedQos(List.of(HIGH)).build());
+    cluster.schedule();
+    assertEquals(JobReason.INVALID_QOS, cluster.job(deleted).reason());
+    assertEquals(JobState.RUNNING, cluster.job(foreign).state());
   }
 
   @Test
