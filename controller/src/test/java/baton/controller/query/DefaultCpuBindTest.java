@@ -10,6 +10,16 @@ import org.junit.jupiter.api.Test;
 
 final class DefaultCpuBindTest {
   private static final long SOCKETS = 0x8;
+  private static final long NONE = 0x20;
+
+  @Test
+  void aClusterMayTurnBindingOff() {
+    Fixture cluster = Fixture.withNodes(1);
+    cluster.configure(config -> config.parameters(Fixture.parameters("TaskPluginParam=None")));
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertEquals(NONE, StepAnswers.defaultCpuBind(cluster.state(), cluster.job(id)));
+  }
 
   @Test
   void tasksBindAsThePartitionSaysWhereTheirNodesDoNot() {

@@ -110,6 +110,16 @@ final class SettingsCheckTest {
   }
 
   @Test
+  void ignoredWordsOfAListAreNamed() throws IOException {
+    String override = "TaskPluginParam=Cores,SlurmdSpecOverride";
+    one(Verdict.NO_GO, "slurm.conf:1 " + override, of(override));
+    assertEquals(Verdict.GO, of("TaskPluginParam=Cores").get(0).verdict());
+    for (String key : List.of("CommunicationParameters", "TopologyParam")) {
+      one(Verdict.WARN, "slurm.conf:1 " + key + "=NoCtldInAddrAny", of(key + "=NoCtldInAddrAny"));
+    }
+  }
+
+  @Test
   void includedFilesAndDefaultsCount() throws IOException {
     Files.writeString(
         directory.resolve("nodes.conf"), "NodeName=DEFAULT TRESWeights=fast\nNodeName=n1\n");

@@ -9,6 +9,7 @@ public enum CpuBindFlag implements WireFlag {
   THREADS(0x2),
   CORES(0x4),
   SOCKETS(0x8),
+  NONE(0x20),
   ONE_THREAD_PER_CORE(0x2000),
   OFF(0x80000);
 
@@ -25,7 +26,7 @@ public enum CpuBindFlag implements WireFlag {
 
   /** The binding that these words of TaskPluginParam ask for. */
   public static long bits(List<String> words) {
-    return Stream.of(VERBOSE, THREADS, CORES, SOCKETS)
+    return Stream.of(VERBOSE, THREADS, CORES, SOCKETS, NONE)
         .filter(flag -> words.stream().anyMatch(flag.name()::equalsIgnoreCase))
         .mapToLong(CpuBindFlag::bit)
         .sum();
