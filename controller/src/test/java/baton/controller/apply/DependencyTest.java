@@ -18,6 +18,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.Dependencies;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -269,6 +270,61 @@ class DependencyTest {
     assertEquals(JobReason.NONE, cluster.job(third).reason());
     assertEquals(Reply.ACCEPTED, update(first, "after:" + third));
     StateAudit.check(cluster.state());
+  }
+
+  @Test
+  void theIdOfATaskNamesThatTaskAlone() {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-1"));
+    cluster.schedule();
+    JobId task = task(array, 0);
+    JobId next = cluster.accepted(Fixture.batch().dependency("afterok:" + task));
+    assertEquals("afterok:" + task + "(unfulfilled)", cluster.job(next).request().dependency());
+    end(task, 0);
+    assertNull(cluster.job(next).request().dependency());
+  }
+
+  @Test
+  void aTaskMayNotWaitForItsOwnId() {
+    JobId array = cluster.accepted(Fixture.batch().priorityAsked(0).arrayIndexes("0-1"));
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(array)
+            .arrayTasks("0")
+            .changes(JobChanges.builder().comment("alone").build())
+            .build());
+    JobId task = task(array, 0);
+    assertEquals(Reply.rejected(SlurmError.ESLURM_DEPENDENCY), update(task, "afterok:" + task));
+    JobId next = cluster.accepted(Fixture.batch().dependency("afterok:" + task));
+    Reply circle = Reply.rejected(SlurmError.ESLURM_CIRCULAR_DEPENDENCY);
+    assertEquals(circle, update(task, "afterok:" + next));
+    storeWidened(next, task);
+    assertEquals(circle, update(task, "afterok:" + next));
+  }
+
+  @Test
+  void aTaskThatWasStoredAsAnArrayIsStillAwaited() {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-1"));
+    cluster.schedule();
+    JobId task = task(array, 0);
+    JobId next = cluster.accepted(Fixture.batch().dependency("afterok:" + task));
+    storeWidened(next, task);
+    end(task(array, 1), 0);
+    Dependencies.Known known = Dependencies.Known.of(cluster.state());
+    assertEquals(
+        cluster.job(next).request().dependency(),
+        Dependencies.judge(known, cluster.job(next), cluster.now()).remaining());
+    end(task, 0);
+    assertNull(cluster.job(next).request().dependency());
+  }
+
+  /** As formats before 5 have stored it. */
+  private void storeWidened(JobId dependent, JobId task) {
+    Job job = cluster.job(dependent);
+    JobRequest widened =
+        job.request().toBuilder().dependency("afterok:" + task + "_*(unfulfilled)").build();
+    cluster.show(state -> state.with(job.toBuilder().request(widened).build()));
   }
 
   private static void assertText(String shown, String asked) {

@@ -25,6 +25,7 @@ import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
@@ -321,9 +322,10 @@ final class JobExport {
     }
   }
 
-  private static void dependency(Job now, SavedJob.Builder saved) {
-    if (!Objects.equals(now.request().dependency(), DependencyItems.words(saved.details()))) {
-      inDetails(saved, details -> DependencyItems.update(now.request().dependency(), details));
+  private void dependency(Job now, SavedJob.Builder saved) {
+    String words = Dependencies.narrowed(state, now.request().dependency());
+    if (!Objects.equals(words, DependencyItems.words(saved.details()))) {
+      inDetails(saved, details -> DependencyItems.update(words, details));
     }
   }
 

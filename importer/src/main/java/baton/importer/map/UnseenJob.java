@@ -5,6 +5,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.query.CronEntries;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.state.SavedJob;
@@ -73,7 +74,7 @@ final class UnseenJob {
     JobRequest request = job.request();
     SavedJobDetails.Builder details =
         saved.details().toBuilder()
-            .originalDependency(request.dependency())
+            .originalDependency(Dependencies.narrowed(state, request.dependency()))
             .supplementaryEnvironment(environment(job));
     if (!request.cron().isEmpty()) {
       details.cronEntry(CronEntries.of(request.cron().get(0), request.cronSpecification()));

@@ -32,6 +32,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.Sluid;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.tres.OriginalRequest;
 import baton.importer.Fixture;
@@ -40,6 +41,7 @@ import baton.protocol.buffer.WireWriter;
 import baton.protocol.state.GresNodeState;
 import baton.protocol.state.SavedArray;
 import baton.protocol.state.SavedJob;
+import baton.protocol.state.SavedJobDetails;
 import baton.protocol.state.SavedLimits;
 import baton.protocol.state.SavedNode;
 import baton.protocol.state.SavedStep;
@@ -607,6 +609,26 @@ class StateExportTest {
     JobRequest later = held.request().toBuilder().dependency("after:7+60").build();
     SavedJob saved = savedAlone(fixture, held.toBuilder().request(later).build());
     assertEquals(3600, saved.details().dependencies().get(0).dependencySeconds());
+  }
+
+  /** slurmctld would find no array with the task's id, and start the job at once. */
+  @ParameterizedTest
+  @FieldSource(Fixture.EACH_RELEASE)
+  void aTaskThatWasStoredAsAnArrayGoesBackAsOneJob(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job task =
+        fixture.state().jobs().values().stream()
+            .filter(job -> JobArrays.isTask(job) && !JobArrays.isHead(job))
+            .findFirst()
+            .orElseThrow();
+    String both = "afterok:%s(unfulfilled),afterany:" + task.arrayJobId() + "_*(unfulfilled)";
+    Job held = fixture.job("held");
+    JobRequest widened =
+        held.request().toBuilder().dependency(both.formatted(task.id() + "_*")).build();
+    SavedJobDetails saved =
+        savedAlone(fixture, held.toBuilder().request(widened).build()).details();
+    assertEquals(both.formatted(task.id()), saved.dependency());
+    assertEquals(NoVal.NO_VAL, saved.dependencies().getFirst().arrayTaskId());
   }
 
   /** slurmctld ends an allocation whose prolog seems to run for longer than it may. */

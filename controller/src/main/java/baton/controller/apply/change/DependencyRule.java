@@ -32,7 +32,10 @@ public enum DependencyRule implements FormatRule {
   FREED_JOBS_AWAIT_RESERVATIONS(Format.V5),
 
   /** A job whose dependency fails keeps a past begin time only if it was eligible until then. */
-  FAILED_DEPENDENCIES_SETTLE_THE_BEGIN(Format.V5);
+  FAILED_DEPENDENCIES_SETTLE_THE_BEGIN(Format.V5),
+
+  /** A dependency on a task's own job id is stored as one on a job; it was {@code 13_*}. */
+  TASK_IDS_NAME_NO_ARRAYS(Format.V5);
 
   private final Format since;
 

@@ -83,6 +83,7 @@ public final class Dependents {
             Behaviour.DEPENDENCIES_MAY_TRAIL_OFF.in(release)
                 || !change.follows(DependencyRule.TRAILING_TEXT_IS_REFUSED),
             Behaviour.JOBS_EXPAND_ONE.in(release),
+            change.follows(DependencyRule.TASK_IDS_NAME_NO_ARRAYS),
             (int) depth(change));
     return Dependencies.parse(known(change), self, partition, text, rules, change.now());
   }

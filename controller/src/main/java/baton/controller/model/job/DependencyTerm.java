@@ -56,6 +56,10 @@ public record DependencyTerm(Kind kind, long jobId, long arrayTask, long minutes
     return new DependencyTerm(kind, jobId, arrayTask, minutes, true);
   }
 
+  public DependencyTerm withTask(long task) {
+    return new DependencyTerm(kind, jobId, task, minutes, failed);
+  }
+
   /** As clients see it, all releases: {@code afterok:12_3+5(unfulfilled)}. */
   public String text() {
     StringBuilder text = new StringBuilder(kind.word());

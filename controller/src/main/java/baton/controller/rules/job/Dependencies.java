@@ -146,6 +146,7 @@ public final class Dependencies {
    * @param mayMix true if one expression may have commas and question marks, as up to 25.05
    * @param mayTrailOff true if text after a complete condition is ignored, as up to 25.05
    * @param expandsOne true if one expression may name only one job to be expanded, as from 25.11
+   * @param tasksAreNoArrays true if only an array's own id stands for a whole array
    * @param depth how far a circle is looked for (SchedulerParameters=max_depend_depth)
    */
   public record Rules(
@@ -154,6 +155,7 @@ public final class Dependencies {
       boolean mayMix,
       boolean mayTrailOff,
       boolean expandsOne,
+      boolean tasksAreNoArrays,
       int depth) {}
 
   /** What others are like: one job, or all tasks of an array. */
@@ -179,7 +181,7 @@ public final class Dependencies {
       if (term.kind() == Kind.EXPAND && !rules.mayExpand()) {
         return Parsed.refused(SlurmError.ESLURM_NOT_SUPPORTED);
       }
-      DependencyTerm full = completed(known, term);
+      DependencyTerm full = completed(known, term, rules);
       boolean onEnd = term.kind() == Kind.AFTER_OK || term.kind() == Kind.AFTER_NOT_OK;
       boolean bad =
           isSelf(known, self, full)
@@ -194,7 +196,7 @@ public final class Dependencies {
     if (Expansion.isTooMany(text, expression, rules.expandsOne())) {
       return Parsed.refused(SlurmError.ESLURM_DEPENDENCY);
     }
-    if (self != null && new Circle(known, self, rules.depth()).isIn(expression)) {
+    if (self != null && new Circle(known, self, rules).isIn(expression)) {
       return Parsed.refused(SlurmError.ESLURM_CIRCULAR_DEPENDENCY);
     }
     Parsed judged = judge(known, self, expression, now);
@@ -296,14 +298,39 @@ public final class Dependencies {
     return new Parsed(rest.text(), rest.isHopeless(), undecided, null, Expansion.NOBODY);
   }
 
-  /** A dependency on an array's number means all of its tasks. */
-  private static DependencyTerm completed(Known known, DependencyTerm term) {
+  /** An array's id means all of its tasks, and a task's id that task. */
+  private static DependencyTerm completed(Known known, DependencyTerm term, Rules rules) {
     boolean one = term.kind() == Kind.SINGLETON || term.arrayTask() != NoVal.NO_VAL;
-    if (one || first(known, JobId.of(term.jobId())) == null) {
-      return term;
+    DependencyTerm wide =
+        one || first(known, JobId.of(term.jobId())) == null
+            ? term
+            : term.withTask(DependencyTerm.WHOLE_ARRAY);
+    return rules.tasksAreNoArrays() ? narrowed(known.jobs(), wide) : wide;
+  }
+
+  /**
+   * A stored dependency as slurmctld must get it. Before format 5, a task's id was stored as {@code
+   * 13_*}. slurmctld finds no such array, and would let the job start.
+   */
+  public static String narrowed(ClusterState state, String dependency) {
+    if (dependency == null || !dependency.contains("_*")) {
+      return dependency;
     }
-    return new DependencyTerm(
-        term.kind(), term.jobId(), DependencyTerm.WHOLE_ARRAY, term.minutes(), term.failed());
+    DependencyExpression stored = DependencyExpression.of(dependency);
+    List<DependencyTerm> terms =
+        stored.terms().stream().map(term -> narrowed(state.jobs(), term)).toList();
+    return terms.equals(stored.terms())
+        ? dependency
+        : new DependencyExpression(terms, stored.any()).text();
+  }
+
+  private static DependencyTerm narrowed(SortedTable<JobId, Job> jobs, DependencyTerm term) {
+    boolean isOfTask =
+        term.arrayTask() == DependencyTerm.WHOLE_ARRAY
+            && jobs.get(JobId.of(term.jobId()))
+                .filter(job -> JobArrays.isPart(job) && !JobArrays.isHead(job))
+                .isPresent();
+    return isOfTask ? term.withTask(NoVal.NO_VAL) : term;
   }
 
   private static boolean isSelf(Known known, Job self, DependencyTerm term) {
@@ -452,7 +479,10 @@ public final class Dependencies {
     return within && head.arrayPendingTasks().get((int) number) ? head : null;
   }
 
-  /** The record with an array's own id, or else of its lowest task; null if it is no array. */
+  /**
+   * The record with an array's own id, or else of its lowest task; null if it is no array. A task's
+   * id gives that task, which a stored {@code 13_*} relies on.
+   */
   static Job first(Known known, JobId array) {
     Job head = known.jobs().get(array).orElse(null);
     if (head == null) {
@@ -490,18 +520,18 @@ public final class Dependencies {
   private static final class Circle {
     private final Known known;
     private final Job self;
-    private final int depth;
+    private final Rules rules;
     private final Set<JobId> seen = new HashSet<>();
     private int looked;
 
-    Circle(Known known, Job self, int depth) {
+    Circle(Known known, Job self, Rules rules) {
       this.known = known;
       this.self = self;
-      this.depth = depth;
+      this.rules = rules;
     }
 
     boolean isIn(DependencyExpression expression) {
-      if (looked++ >= depth) {
+      if (looked++ >= rules.depth()) {
         return false;
       }
       for (DependencyTerm term : expression.terms()) {
@@ -509,7 +539,8 @@ public final class Dependencies {
         if (other == null) {
           continue;
         }
-        boolean closes = isSelf(known, self, term);
+        boolean closes =
+            isSelf(known, self, rules.tasksAreNoArrays() ? narrowed(known.jobs(), term) : term);
         boolean further = !JobLifecycle.isFinished(other) && seen.add(other.id());
         if (closes
             || (further && isIn(DependencyExpression.of(StateIndex.openDependency(other))))) {
