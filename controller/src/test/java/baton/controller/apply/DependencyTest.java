@@ -327,6 +327,19 @@ class DependencyTest {
     cluster.show(state -> state.with(job.toBuilder().request(widened).build()));
   }
 
+  @Test
+  void aNewSingletonIsJudgedByTheNameOfTheSameUpdate() {
+    JobId running = cluster.accepted(Fixture.batch().name("db"));
+    cluster.schedule();
+    JobId renamed = cluster.accepted(Fixture.batch().name("other"));
+    cluster.update(renamed, JobChanges.builder().name("db").dependency("singleton"));
+    cluster.schedule();
+    assertEquals(JobReason.DEPENDENCY, cluster.job(renamed).reason());
+    end(running, 0);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(renamed).state());
+  }
+
   private static void assertText(String shown, String asked) {
     assertEquals(shown, DependencyExpression.parse(asked).text(), asked);
   }

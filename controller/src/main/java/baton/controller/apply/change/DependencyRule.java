@@ -35,7 +35,10 @@ public enum DependencyRule implements FormatRule {
   FAILED_DEPENDENCIES_SETTLE_THE_BEGIN(Format.V5),
 
   /** A dependency on a task's own job id is stored as one on a job; it was {@code 13_*}. */
-  TASK_IDS_NAME_NO_ARRAYS(Format.V5);
+  TASK_IDS_NAME_NO_ARRAYS(Format.V5),
+
+  /** An update of both name and dependency judges a singleton by the new name. */
+  SINGLETONS_TAKE_THE_NEW_NAME(Format.V5);
 
   private final Format since;
 

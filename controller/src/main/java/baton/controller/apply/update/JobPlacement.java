@@ -3,6 +3,7 @@ package baton.controller.apply.update;
 import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.DependencyRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.NextRun;
@@ -232,8 +233,12 @@ final class JobPlacement {
     if (!JobLifecycle.isPending(job)) {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
     }
+    Job named =
+        wanted.name() != null && change.follows(DependencyRule.SINGLETONS_TAKE_THE_NEW_NAME)
+            ? job.toBuilder().request(job.request().toBuilder().name(wanted.name()).build()).build()
+            : job;
     Dependencies.Parsed parsed =
-        Dependents.parse(change, job, job.partition(), wanted.dependency());
+        Dependents.parse(change, named, job.partition(), wanted.dependency());
     if (parsed.refusal() != null) {
       return parsed.refusal();
     }
