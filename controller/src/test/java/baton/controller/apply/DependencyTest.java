@@ -340,6 +340,21 @@ class DependencyTest {
     assertEquals(JobState.RUNNING, cluster.job(renamed).state());
   }
 
+  @Test
+  void onlyJobsWithDependenciesCountAgainstTheDepthOfACircle() {
+    JobId first = cluster.accepted(Fixture.batch());
+    StringBuilder plain = new StringBuilder("afterok");
+    JobId last = first;
+    for (int i = 0; i < 9; i++) {
+      plain.append(':').append(cluster.accepted(Fixture.batch()));
+      last = cluster.accepted(Fixture.batch().dependency("afterok:" + last));
+    }
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_CIRCULAR_DEPENDENCY), update(first, plain + ":" + last));
+    JobId tooDeep = cluster.accepted(Fixture.batch().dependency("afterok:" + last));
+    assertEquals(Reply.ACCEPTED, update(first, "afterok:" + tooDeep));
+  }
+
   private static void assertText(String shown, String asked) {
     assertEquals(shown, DependencyExpression.parse(asked).text(), asked);
   }

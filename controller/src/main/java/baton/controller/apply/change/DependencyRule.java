@@ -38,7 +38,10 @@ public enum DependencyRule implements FormatRule {
   TASK_IDS_NAME_NO_ARRAYS(Format.V5),
 
   /** An update of both name and dependency judges a singleton by the new name. */
-  SINGLETONS_TAKE_THE_NEW_NAME(Format.V5);
+  SINGLETONS_TAKE_THE_NEW_NAME(Format.V5),
+
+  /** Only jobs with a dependency count against max_depend_depth. */
+  PLAIN_JOBS_HIDE_NO_CIRCLES(Format.V5);
 
   private final Format since;
 

@@ -84,6 +84,7 @@ public final class Dependents {
                 || !change.follows(DependencyRule.TRAILING_TEXT_IS_REFUSED),
             Behaviour.JOBS_EXPAND_ONE.in(release),
             change.follows(DependencyRule.TASK_IDS_NAME_NO_ARRAYS),
+            change.follows(DependencyRule.PLAIN_JOBS_HIDE_NO_CIRCLES),
             (int) depth(change));
     return Dependencies.parse(known(change), self, partition, text, rules, change.now());
   }

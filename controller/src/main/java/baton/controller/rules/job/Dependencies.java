@@ -147,6 +147,7 @@ public final class Dependencies {
    * @param mayTrailOff true if text after a complete condition is ignored, as up to 25.05
    * @param expandsOne true if one expression may name only one job to be expanded, as from 25.11
    * @param tasksAreNoArrays true if only an array's own id stands for a whole array
+   * @param skipsPlainJobs true if jobs without a dependency do not count against the depth
    * @param depth how far a circle is looked for (SchedulerParameters=max_depend_depth)
    */
   public record Rules(
@@ -156,6 +157,7 @@ public final class Dependencies {
       boolean mayTrailOff,
       boolean expandsOne,
       boolean tasksAreNoArrays,
+      boolean skipsPlainJobs,
       int depth) {}
 
   /** What others are like: one job, or all tasks of an array. */
@@ -541,9 +543,9 @@ public final class Dependencies {
         }
         boolean closes =
             isSelf(known, self, rules.tasksAreNoArrays() ? narrowed(known.jobs(), term) : term);
-        boolean further = !JobLifecycle.isFinished(other) && seen.add(other.id());
-        if (closes
-            || (further && isIn(DependencyExpression.of(StateIndex.openDependency(other))))) {
+        String open = StateIndex.openDependency(other);
+        boolean further = rules.skipsPlainJobs() ? open != null : !JobLifecycle.isFinished(other);
+        if (closes || (further && seen.add(other.id()) && isIn(DependencyExpression.of(open)))) {
           return true;
         }
       }
