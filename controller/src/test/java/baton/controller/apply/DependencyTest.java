@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateJob;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -353,6 +355,25 @@ class DependencyTest {
         Reply.rejected(SlurmError.ESLURM_CIRCULAR_DEPENDENCY), update(first, plain + ":" + last));
     JobId tooDeep = cluster.accepted(Fixture.batch().dependency("afterok:" + last));
     assertEquals(Reply.ACCEPTED, update(first, "afterok:" + tooDeep));
+  }
+
+  @Test
+  void blanksAndAPlusMayStandBeforeANumber() {
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId next = cluster.accepted(Fixture.batch().dependency("afterok: " + first));
+    assertEquals("afterok:" + first + "(unfulfilled)", cluster.job(next).request().dependency());
+    assertText("after:1_2+5(unfulfilled),after:3+5(unfulfilled)", "after:\t1_ 2+ 5: +3");
+    assertText("afterok:7_1(unfulfilled),afterok:7_3(unfulfilled)", "afterok:7_[1, 3]");
+    for (String wrong : List.of(" 12", "12, 13", "+12", "afterok: ", "afterok:+ 1", "after:1 :2")) {
+      assertNull(DependencyExpression.parse(wrong), wrong);
+    }
+  }
+
+  @Test
+  void earlierFormatsRefuseSuchANumber() {
+    Reply reply =
+        Fixture.withNodes(1, Format.V4).submit(Fixture.batch().dependency("after: 9").build());
+    assertFalse(reply instanceof Reply.JobAccepted, reply::toString);
   }
 
   private static void assertText(String shown, String asked) {

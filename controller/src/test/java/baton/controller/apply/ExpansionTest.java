@@ -69,7 +69,11 @@ class ExpansionTest {
     JobId first = running(Fixture.batch());
     JobId waiting = cluster.accepted(Fixture.batch().priorityAsked(0));
     for (String wrong :
-        List.of("expand:" + waiting, "expand:99", "expand:" + first + ":" + first)) {
+        List.of(
+            "expand:" + waiting,
+            "expand:99",
+            "expand:" + first + ":" + first,
+            "expand:" + first + ": " + first)) {
       assertEquals(
           Reply.rejected(SlurmError.ESLURM_DEPENDENCY),
           cluster.submit(Fixture.batch().dependency(wrong).build()),

@@ -41,7 +41,10 @@ public enum DependencyRule implements FormatRule {
   SINGLETONS_TAKE_THE_NEW_NAME(Format.V5),
 
   /** Only jobs with a dependency count against max_depend_depth. */
-  PLAIN_JOBS_HIDE_NO_CIRCLES(Format.V5);
+  PLAIN_JOBS_HIDE_NO_CIRCLES(Format.V5),
+
+  /** Blanks or a plus may stand before a number, as in {@code afterok: 12}. */
+  NUMBERS_MAY_BE_PADDED(Format.V5);
 
   private final Format since;
 

@@ -85,6 +85,7 @@ public final class Dependents {
             Behaviour.JOBS_EXPAND_ONE.in(release),
             change.follows(DependencyRule.TASK_IDS_NAME_NO_ARRAYS),
             change.follows(DependencyRule.PLAIN_JOBS_HIDE_NO_CIRCLES),
+            change.follows(DependencyRule.NUMBERS_MAY_BE_PADDED),
             (int) depth(change));
     return Dependencies.parse(known(change), self, partition, text, rules, change.now());
   }

@@ -56,6 +56,13 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
     return reader.read() != null && reader.at < text.length();
   }
 
+  /** True if a text has blanks or a plus before a number, as in {@code afterok: 12}. */
+  public static boolean padsNumbers(String text) {
+    Reader reader = new Reader(text, Long.MAX_VALUE);
+    reader.read();
+    return reader.padded;
+  }
+
   /** The conditions that a text names, repetitions included; counting ends beyond MOST_TERMS. */
   public static long count(String text) {
     if (text == null) {
@@ -97,12 +104,15 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
 
   /** Reads from left to right; a null result means that it made no sense. */
   private static final class Reader {
+    private static final String WHITE_SPACE = " \t\n\013\f\r";
+
     private final String text;
     private final Map<DependencyTerm, DependencyTerm> terms = new LinkedHashMap<>();
     private final int lastColon;
     private final long mostNamed;
     private long named;
     private boolean any;
+    private boolean padded;
     private int at;
 
     Reader(String text, long mostNamed) {
@@ -160,7 +170,7 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
 
     /** The oldest form: a job's number alone, which means afterany. */
     private boolean plain() {
-      long id = number();
+      long id = digits();
       if (id <= 0) {
         return false;
       }
@@ -265,8 +275,21 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
       return failed;
     }
 
-    /** The digits from here on; -1 if there are none or the number is greater than Slurm's. */
+    /** As C's strtol, which takes white space and a sign first. */
     private long number() {
+      int from = at;
+      while (at < text.length() && WHITE_SPACE.indexOf(text.charAt(at)) >= 0) {
+        at++;
+      }
+      if (at < text.length() && text.charAt(at) == '+') {
+        at++;
+      }
+      padded |= at > from;
+      return digits();
+    }
+
+    /** The digits from here on; -1 if there are none or the number is greater than Slurm's. */
+    private long digits() {
       int from = at;
       long value = 0;
       while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {

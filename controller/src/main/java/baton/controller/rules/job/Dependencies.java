@@ -148,6 +148,7 @@ public final class Dependencies {
    * @param expandsOne true if one expression may name only one job to be expanded, as from 25.11
    * @param tasksAreNoArrays true if only an array's own id stands for a whole array
    * @param skipsPlainJobs true if jobs without a dependency do not count against the depth
+   * @param mayPad true if blanks or a plus may stand before a number
    * @param depth how far a circle is looked for (SchedulerParameters=max_depend_depth)
    */
   public record Rules(
@@ -158,6 +159,7 @@ public final class Dependencies {
       boolean expandsOne,
       boolean tasksAreNoArrays,
       boolean skipsPlainJobs,
+      boolean mayPad,
       int depth) {}
 
   /** What others are like: one job, or all tasks of an array. */
@@ -175,7 +177,8 @@ public final class Dependencies {
     DependencyExpression read = DependencyExpression.parse(text);
     boolean mixed = text != null && text.indexOf(',') >= 0 && text.indexOf('?') >= 0;
     boolean trails = text != null && !rules.mayTrailOff() && DependencyExpression.trailsOff(text);
-    if (read == null || (mixed && !rules.mayMix()) || trails) {
+    boolean padded = text != null && !rules.mayPad() && DependencyExpression.padsNumbers(text);
+    if (read == null || (mixed && !rules.mayMix()) || trails || padded) {
       return Parsed.refused(SlurmError.ESLURM_DEPENDENCY);
     }
     List<DependencyTerm> terms = new ArrayList<>();

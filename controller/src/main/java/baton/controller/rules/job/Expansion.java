@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 public final class Expansion {
   /** Up to 25.05 one group may name one job, and each of several groups its own. */
   private static final Pattern SEVERAL_IN_A_GROUP =
-      Pattern.compile("(?i)(^|[,?])expand:[^,?:]*:[0-9]");
+      Pattern.compile("(?i)(^|[,?])expand:[^,?:]*:\\s*\\+?[0-9]");
 
   /** Stands for no job to be expanded. */
   static final JobId NOBODY = JobId.of(0);
