@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.change.Reply;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -13,6 +14,8 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.Qos;
+import baton.controller.model.accounting.QosId;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
@@ -109,6 +112,29 @@ class ExpansionTest {
     assertEquals(Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID), none(second));
     assertEquals(JobState.RUNNING, cluster.job(second).state());
     StateAudit.check(cluster.state());
+  }
+
+  @Test
+  void bothJobsNeedTheSameQos() {
+    cluster.configure(config ->
+        config.parameters(List.of(config.build().parameters().getFirst(), Fixture.SLURMDBD)));
+    cluster.apply(
+        AccountingChanged.builder()
+            .time(cluster.now())
+            .qos(
+                List.of(
+                    Qos.builder().id(QosId.of(1)).name("normal").build(),
+                    Qos.builder().id(QosId.of(2)).name("high").build()))
+            .build());
+    JobId first = running(Fixture.batch().qos("high"));
+    Reply refused = Reply.rejected(SlurmError.ESLURM_DEPENDENCY);
+    assertEquals(refused, cluster.submit(helper(first).build()));
+    assertEquals(first, cluster.job(cluster.accepted(helper(first).qos("high"))).expands());
+
+    JobId later = cluster.accepted(Fixture.batch());
+    JobChanges.Builder expand = JobChanges.builder().dependency("expand:" + first);
+    assertEquals(refused, cluster.update(later, expand));
+    assertEquals(Reply.ACCEPTED, cluster.update(later, expand.qos("high")));
   }
 
   private static JobRequest.Builder helper(JobId expanded) {

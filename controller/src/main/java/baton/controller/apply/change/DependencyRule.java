@@ -44,7 +44,10 @@ public enum DependencyRule implements FormatRule {
   PLAIN_JOBS_HIDE_NO_CIRCLES(Format.V5),
 
   /** Blanks or a plus may stand before a number, as in {@code afterok: 12}. */
-  NUMBERS_MAY_BE_PADDED(Format.V5);
+  NUMBERS_MAY_BE_PADDED(Format.V5),
+
+  /** A job may only expand one of the same QOS. */
+  EXPANSIONS_STAY_IN_THEIR_QOS(Format.V5);
 
   private final Format since;
 

@@ -11,7 +11,6 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.LongDependency;
@@ -19,6 +18,7 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -66,10 +66,9 @@ public final class Dependents {
    * What a client's expression comes to, by this cluster's settings.
    *
    * @param self the job that is to depend; null for one that is being submitted
-   * @param partition the first that it is for
    */
   public static Dependencies.Parsed parse(
-      Change change, Job self, PartitionName partition, String text) {
+      Change change, Job self, Expansion.Place place, String text) {
     if (text == null) {
       return Dependencies.Parsed.NOTHING;
     }
@@ -86,8 +85,9 @@ public final class Dependents {
             change.follows(DependencyRule.TASK_IDS_NAME_NO_ARRAYS),
             change.follows(DependencyRule.PLAIN_JOBS_HIDE_NO_CIRCLES),
             change.follows(DependencyRule.NUMBERS_MAY_BE_PADDED),
+            change.follows(DependencyRule.EXPANSIONS_STAY_IN_THEIR_QOS),
             (int) depth(change));
-    return Dependencies.parse(known(change), self, partition, text, rules, change.now());
+    return Dependencies.parse(known(change), self, place, text, rules, change.now());
   }
 
   private static Dependencies.Known known(Change change) {

@@ -156,8 +156,8 @@ public final class Submission {
     if (refusal != null) {
       return refuse.apply(refusal);
     }
-    Dependencies.Parsed dependency =
-        Dependents.parse(change, null, choice.names().get(0), request.dependency());
+    Expansion.Place place = new Expansion.Place(choice.names().get(0), standing.qos());
+    Dependencies.Parsed dependency = Dependents.parse(change, null, place, request.dependency());
     refusal = dependency.refusal();
     if (refusal == null) {
       refusal = SubmissionCheck.last(change, request);

@@ -238,7 +238,8 @@ final class JobPlacement {
             ? job.toBuilder().request(job.request().toBuilder().name(wanted.name()).build()).build()
             : job;
     Dependencies.Parsed parsed =
-        Dependents.parse(change, named, job.partition(), wanted.dependency());
+        Dependents.parse(
+            change, named, new Expansion.Place(job.partition(), job.qosId()), wanted.dependency());
     if (parsed.refusal() != null) {
       return parsed.refusal();
     }

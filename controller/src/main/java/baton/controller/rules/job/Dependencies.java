@@ -8,7 +8,6 @@ import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
@@ -149,6 +148,7 @@ public final class Dependencies {
    * @param tasksAreNoArrays true if only an array's own id stands for a whole array
    * @param skipsPlainJobs true if jobs without a dependency do not count against the depth
    * @param mayPad true if blanks or a plus may stand before a number
+   * @param expandsOwnQos true if a job may only expand one of the same QOS
    * @param depth how far a circle is looked for (SchedulerParameters=max_depend_depth)
    */
   public record Rules(
@@ -160,6 +160,7 @@ public final class Dependencies {
       boolean tasksAreNoArrays,
       boolean skipsPlainJobs,
       boolean mayPad,
+      boolean expandsOwnQos,
       int depth) {}
 
   /** What others are like: one job, or all tasks of an array. */
@@ -170,10 +171,9 @@ public final class Dependencies {
    * Reads an expression that a client gave.
    *
    * @param self the job that is to depend; null for one that has no id yet
-   * @param partition the first that it is for
    */
   public static Parsed parse(
-      Known known, Job self, PartitionName partition, String text, Rules rules, Instant now) {
+      Known known, Job self, Expansion.Place place, String text, Rules rules, Instant now) {
     DependencyExpression read = DependencyExpression.parse(text);
     boolean mixed = text != null && text.indexOf(',') >= 0 && text.indexOf('?') >= 0;
     boolean trails = text != null && !rules.mayTrailOff() && DependencyExpression.trailsOff(text);
@@ -190,7 +190,8 @@ public final class Dependencies {
       boolean onEnd = term.kind() == Kind.AFTER_OK || term.kind() == Kind.AFTER_NOT_OK;
       boolean bad =
           isSelf(known, self, full)
-              || (term.kind() == Kind.EXPAND && !Expansion.fits(find(known, term), partition))
+              || (term.kind() == Kind.EXPAND
+                  && !Expansion.fits(find(known, term), place, rules.expandsOwnQos()))
               || (onEnd && rules.endMustBeKnown() && !known.has(full));
       if (bad) {
         return Parsed.refused(SlurmError.ESLURM_DEPENDENCY);

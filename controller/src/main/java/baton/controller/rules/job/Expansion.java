@@ -3,6 +3,7 @@ package baton.controller.rules.job;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.QosId;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.model.job.DependencyTerm.Kind;
@@ -49,11 +50,19 @@ public final class Expansion {
         : text != null && SEVERAL_IN_A_GROUP.matcher(text).find();
   }
 
-  /** True if a job of a partition may wait to expand another. */
-  static boolean fits(Job other, PartitionName partition) {
+  /**
+   * What a job must have in common with one that it expands.
+   *
+   * @param partition the first that it is for
+   */
+  public record Place(PartitionName partition, QosId qos) {}
+
+  /** True if a job may wait to expand another. */
+  static boolean fits(Job other, Place place, boolean needsQos) {
     return other != null
         && JobLifecycle.isRunning(other)
-        && Objects.equals(other.partition(), partition);
+        && Objects.equals(other.partition(), place.partition())
+        && (!needsQos || other.qosId().equals(place.qos()));
   }
 
   /** What is asked, to fit the job to be expanded: no longer than that runs, shared as that is. */
