@@ -20,7 +20,10 @@ public enum ArrayRule implements FormatRule {
   BURST_BUFFERS_SPLIT_ARRAYS(Format.V5),
 
   /** So do ten pending tasks of an array that waits with aftercorr. */
-  CORRESPONDING_TASKS_WAIT_IN_RECORDS(Format.V5);
+  CORRESPONDING_TASKS_WAIT_IN_RECORDS(Format.V5),
+
+  /** An array's record is not requeued once all of its tasks were cancelled by number. */
+  EMPTIED_ARRAYS_ARE_NOT_REQUEUED(Format.V5);
 
   private final Format since;
 

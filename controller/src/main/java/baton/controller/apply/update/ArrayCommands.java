@@ -10,7 +10,6 @@ import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.job.LateKills;
-import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.Signalling;
 import baton.controller.apply.job.Suspension;
 import baton.controller.apply.submission.HetJobs;
@@ -229,11 +228,14 @@ public final class ArrayCommands {
   public static Reply requeue(Change change, RequeueJob command) {
     Function<JobId, Reply> one =
         record ->
-            Requeueing.requeue(change, command.toBuilder().jobId(record).arrayTasks(null).build());
+            EmptiedArrays.requeue(
+                change, command.toBuilder().jobId(record).arrayTasks(null).build());
     JobId id = command.jobId();
     if (command.arrayTasks() == null) {
       boolean whole = !command.alone() && ArrayRecords.isArray(change, id);
-      return whole ? all(change, id, one) : one.apply(id);
+      return whole && !EmptiedArrays.isAllThatIsLeft(change, id)
+          ? all(change, id, one)
+          : one.apply(id);
     }
     BitSet tasks = ArrayRecords.tasks(change, command.arrayTasks());
     return tasks == null

@@ -41,12 +41,15 @@ public final class ArrayRun {
     return JobArrays.isUnsplit(job) && !pending(job).isEmpty();
   }
 
-  /** Notes a start, and tells its task: NO_VAL if the record is one job. */
+  /**
+   * Notes a start, and tells its task: NO_VAL if the record is one job. So is a record without
+   * tasks that slurmctld or an earlier format has requeued.
+   */
   public long start(Job job) {
     if (JobArrays.isPart(job)) {
       started.merge(job.arrayJobId(), 1, Integer::sum);
     }
-    if (!JobArrays.isUnsplit(job)) {
+    if (!hasNext(job)) {
       return NoVal.NO_VAL;
     }
     BitSet left = pending(job);

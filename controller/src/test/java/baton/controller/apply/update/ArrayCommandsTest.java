@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.StateAudit;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
@@ -13,6 +14,7 @@ import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateJob;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -266,5 +268,55 @@ final class ArrayCommandsTest {
             .build());
     cluster.end(id(array, 1), 3 << 8);
     assertEquals(JobState.FAILED, cluster.job(id(array, 1)).state());
+  }
+
+  @Test
+  void anArrayWithoutTasksIsNotRequeued() {
+    JobId array = cluster.accepted(Fixture.batch().requeue(true).arrayIndexes("1-3"));
+    assertEquals(Reply.rejected(SlurmError.ESLURM_DISABLED), cancelAndRequeue(cluster, array));
+    assertEquals(JobState.CANCELLED, cluster.job(array).state());
+  }
+
+  @Test
+  void tasksWithRecordsAreRequeuedWithoutTheEmptyRest() {
+    JobId array = cluster.accepted(Fixture.batch().requeue(true).arrayIndexes("0-3%1"));
+    cluster.schedule();
+    cluster.end(id(array, 1), 0);
+    cancelAndRequeue(cluster, array);
+    assertEquals(JobState.PENDING, cluster.job(id(array, 1)).state());
+    assertEquals(JobState.CANCELLED, cluster.job(array).state());
+  }
+
+  /** An earlier format or slurmctld has accepted its requeue. */
+  @ParameterizedTest
+  @CsvSource({"V4", "V5"})
+  void aPendingArrayWithoutTasksRunsOnce(Format format) {
+    Fixture old = Fixture.withNodes(1, Format.V4);
+    JobId array = old.accepted(Fixture.batch().requeue(true).arrayIndexes("1-3"));
+    cancelAndRequeue(old, array);
+    old.show(state -> state.with(state.facts().toBuilder().format(format).build()));
+    old.pass(600);
+    old.schedule();
+    assertEquals(JobState.RUNNING, old.job(array).state());
+    assertEquals(NoVal.NO_VAL, old.job(array).arrayTaskId());
+    StateAudit.check(old.state());
+    old.end(array, 0);
+    assertEquals(List.of(), old.schedule().starts());
+    assertEquals(JobState.COMPLETE, old.job(array).state());
+    StateAudit.check(old.state());
+  }
+
+  private static Reply cancelAndRequeue(Fixture cluster, JobId array) {
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(array)
+            .arrayTasks("1-3")
+            .signal(9)
+            .build());
+    return cluster
+        .apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(array).build())
+        .reply();
   }
 }
