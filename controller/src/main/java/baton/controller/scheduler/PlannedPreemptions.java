@@ -9,7 +9,6 @@ import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Node;
-import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
@@ -21,6 +20,8 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeExclusivity.Tenant;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.placement.ExclusiveBlocks;
+import baton.controller.rules.preemption.CoreOverlap;
+import baton.controller.rules.preemption.CoreOverlap.JobClass;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.preemption.PreemptionPolicy.Rank;
 import baton.controller.rules.reservation.MagneticReservations;
@@ -81,7 +82,7 @@ final class PlannedPreemptions {
   private final List<Preemption> proposed = new ArrayList<>();
   private final Map<JobId, Integer> claims = new HashMap<>();
   private final Set<Demand> failed = new HashSet<>();
-  private final Map<RequestShape, BitSet> promising = new HashMap<>();
+  private final Map<Seeker, BitSet> promising = new HashMap<>();
   private final Map<Set<Reach>, Outlook> outlooks = new HashMap<>();
   private final Set<Set<Reach>> outdated = new HashSet<>();
   private int renewalsLeft = MAX_RENEWALS;
@@ -92,6 +93,13 @@ final class PlannedPreemptions {
   private PreemptableJobs running;
 
   private record Demand(Held alike, Rank rank) {}
+
+  /**
+   * Equal for jobs to which the same nodes offer something.
+   *
+   * @param overlaps null in a search for idle cores
+   */
+  private record Seeker(RequestShape shape, JobClass overlaps) {}
 
   /**
    * Equal for jobs that may take the nodes of the same victims, and must avoid the same nodes.
@@ -345,13 +353,7 @@ final class PlannedPreemptions {
   /** When the victims, and the jobs that are already leaving the room's cores, have ended. */
   private Instant freeAt(Job preemptor, Room room) {
     List<Job> awaited = new ArrayList<>(room.licenseHolders());
-    for (NodeAllocation share : room.allocation().nodes()) {
-      BitSet cores = NodeResources.heldBy(share).cores().toBitSet();
-      snapshot.holdingsOn(share.node()).stream()
-          .filter(held ->
-              running.isLeaving(held.jobId()) && cores.intersects(held.taken().cores().toBitSet()))
-          .forEach(held -> awaited.add(snapshot.jobs().require(held.jobId())));
-    }
+    onCoresOf(room).filter(other -> running.isLeaving(other.id())).forEach(awaited::add);
     return goneAt(Stream.concat(awaited.stream(), room.victimJobs()), preemptor);
   }
 
@@ -363,29 +365,70 @@ final class PlannedPreemptions {
         .orElse(now);
   }
 
+  /**
+   * Under gang scheduling, victims need only free what the job cannot get by overlapping others,
+   * such as memory and devices. It still prefers the idle cores that those victims leave.
+   */
   private Room search(
       Job job, Partition partition, BitSet closed, Supplier<Stream<Candidate>> candidates) {
     searchesLeft--;
     RequestShape shape = RequestShape.of(job, partition);
-    // within a plan, a node gains room only by losing a victim
-    BitSet nodes =
-        closed.isEmpty()
-            ? promising.computeIfAbsent(shape, _ -> Clearance.nodesWithRoom(pool))
-            : Clearance.nodesWithRoom(pool);
-    nodes.or(running().vacatedNodes());
     NodePool open = pool.during(now, now.plus(shape.time())).without(closed);
-    Room room =
-        new VictimSearch(snapshot, open, running, limits, job, partition, nodes)
-            .among(candidates.get());
-    NodePool wider = room == null ? open.withSuspension(job, partition).orElse(null) : null;
-    if (wider == null) {
-      return room;
+    NodePool wider = open.withSuspension(job, partition).orElse(null);
+    Room shared = null;
+    if (wider != null) {
+      JobClass overlaps = CoreOverlap.of(snapshot, job, partition, now).orElseThrow().jobClass();
+      BitSet nodes = promisingNodes(new Seeker(shape, overlaps), closed);
+      shared =
+          new VictimSearch(snapshot, wider, running, limits, job, partition, nodes)
+              .among(candidates.get());
     }
-    // Suspension frees cores, also of full nodes. Victims must free the memory and devices.
+    BitSet nodes = promisingNodes(new Seeker(shape, null), closed);
+    boolean isCheap = shared != null && !endsOthers(shared, partition);
+    Room idle =
+        new VictimSearch(snapshot, open, running, limits, job, partition, nodes)
+            .among(isCheap ? shared.victims().stream() : candidates.get());
+    return idle == null ? shared : idle;
+  }
+
+  /** True if the gang scheduler would end further jobs in a room, and give them no grace time. */
+  private boolean endsOthers(Room room, Partition partition) {
+    Set<JobId> victims = room.victimJobs().map(Job::id).collect(Collectors.toSet());
+    return onCoresOf(room)
+        .filter(other -> !victims.contains(other.id()) && !running.isLeaving(other.id()))
+        .filter(other -> partitionOf(other).priorityTier() < partition.priorityTier())
+        .anyMatch(other -> policy.modeOf(other).endsRun());
+  }
+
+  private Stream<Job> onCoresOf(Room room) {
+    return room.allocation().nodes().stream()
+        .flatMap(share -> {
+          BitSet cores = NodeResources.heldBy(share).cores().toBitSet();
+          return snapshot.holdingsOn(share.node()).stream()
+              .filter(held -> cores.intersects(held.taken().cores().toBitSet()));
+        })
+        .map(held -> snapshot.jobs().require(held.jobId()));
+  }
+
+  private Partition partitionOf(Job job) {
+    return snapshot.partitions().get(job.partition()).orElse(Partition.DEFAULT);
+  }
+
+  /** Within a plan, a node gains room only by losing a victim, so searches share what they find. */
+  private BitSet promisingNodes(Seeker seeker, BitSet closed) {
+    BitSet nodes =
+        closed.isEmpty() ? promising.computeIfAbsent(seeker, this::firstGuess) : firstGuess(seeker);
+    nodes.or(running().vacatedNodes());
+    return nodes;
+  }
+
+  private BitSet firstGuess(Seeker seeker) {
+    if (seeker.overlaps() == null) {
+      return Clearance.nodesWithRoom(pool);
+    }
     BitSet all = new BitSet();
     all.set(0, snapshot.order().size());
-    return new VictimSearch(snapshot, wider, running, limits, job, partition, all)
-        .among(candidates.get());
+    return all;
   }
 
   private boolean awaitsNextWave(Job job) {
@@ -535,7 +578,7 @@ final class PlannedPreemptions {
   }
 
   private boolean isOtherTenant(Job other, Turn turn) {
-    Partition theirs = snapshot.partitions().get(other.partition()).orElse(Partition.DEFAULT);
+    Partition theirs = partitionOf(other);
     return !running.tenantOf(other, theirs).equals(running.tenantOf(turn.job(), turn.partition()));
   }
 
