@@ -100,10 +100,9 @@ final class PreemptableJobs {
         retryAt(PreemptionPolicy.outlastsGraceTime(job) ? job.endTime() : patience);
       }
     } else if (!JobLifecycle.isPending(job)) {
-      PreemptMode mode = policy.modeOf(job);
-      if (mode.endsRun()) {
+      if (policy.endsForRoom(job)) {
         addIfPreemptable(candidates, job);
-      } else if (mode == PreemptMode.SUSPEND
+      } else if (policy.modeOf(job) == PreemptMode.SUSPEND
           && policy.type() == PreemptType.QOS
           && !SelectPlugin.isLinear(snapshot.config())) {
         addIfPreemptable(suspendable, job);

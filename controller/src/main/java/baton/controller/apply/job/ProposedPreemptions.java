@@ -107,7 +107,7 @@ public final class ProposedPreemptions {
     Job victim = change.job(run.jobId());
     if (victim == null
         || victim.restartCount() != run.restartCount()
-        || !policy.modeOf(victim).endsRun()) {
+        || !policy.endsForRoom(victim)) {
       return null;
     }
     for (JobStart start : starts) {

@@ -155,12 +155,40 @@ public final class PreemptionPolicy {
     if (!isEnabled()) {
       return PreemptMode.OFF;
     }
-    int bits = ownBits(partitionOf(job), job.qosId());
-    PreemptMode mode = PreemptMode.of(bits == NoVal.NO_VAL16 ? state.config().preemptMode() : bits);
-    boolean mustEnd =
-        Borrowing.yieldsToReservations(state, job)
-            && Behaviour.YIELDING_JOBS_ARE_ALWAYS_ENDED.in(EmulatedRelease.of(state.config()));
-    return mustEnd && !mode.endsRun() ? PreemptMode.CANCEL : mode;
+    int bits = bitsOf(job);
+    PreemptMode mode = PreemptMode.of(bits);
+    boolean isCancelled = mode.endsRun() ? isUnrecognised(bits) : mustEnd(job);
+    return isCancelled ? PreemptMode.CANCEL : mode;
+  }
+
+  private int bitsOf(Job job) {
+    int own = ownBits(partitionOf(job), job.qosId());
+    return own == NoVal.NO_VAL16 ? state.config().preemptMode() : own;
+  }
+
+  private boolean mustEnd(Job job) {
+    return Borrowing.yieldsToReservations(state, job)
+        && Behaviour.YIELDING_JOBS_ARE_ALWAYS_ENDED.in(EmulatedRelease.of(state.config()));
+  }
+
+  /**
+   * preempt/partition_prio leaves WITHIN in the mode, so slurmctld takes it for none that it knows.
+   * select/cons_tres passes such a job over. select/linear and the gang scheduler cancel it.
+   */
+  private boolean isUnrecognised(int bits) {
+    return type == PreemptType.PARTITION_PRIO && PreemptFlag.WITHIN.isIn(bits);
+  }
+
+  /** True if a job's mode lets a search for room choose it as a victim. */
+  public boolean endsForRoom(Job job) {
+    PreemptMode mode = modeOf(job);
+    if (mode != PreemptMode.CANCEL) {
+      return mode.endsRun();
+    }
+    Job leader = HetGroups.withOthers(state, job).getFirst();
+    return !isUnrecognised(bitsOf(leader))
+        || mustEnd(leader)
+        || SelectPlugin.isLinear(state.config());
   }
 
   /** The PreemptMode of a partition or QOS; NO_VAL16 if it has none. A QOS cannot say OFF. */
