@@ -387,6 +387,25 @@ class NeedlessVictimsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"high, 120", "low, 3600"})
+  void aYieldingJobOfThePreemptorsReservationGetsItsWarningTime(String partition, int seconds) {
+    site(1);
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("r")
+            .nodes("n1")
+            .accounts("lab")
+            .start(cluster.now())
+            .durationMinutes(600)
+            .maxStartDelaySeconds(300)
+            .build());
+    JobId inside = site.planned(yielding().warnTimeSeconds(120).account("lab").reservation("r"));
+    site.planned(job(partition, 4).account("lab").reservation("r"));
+    assertEquals(JobState.RUNNING, cluster.job(inside).state());
+    assertEquals(cluster.now().plusSeconds(seconds), cluster.job(inside).endTime());
+  }
+
+  @ParameterizedTest
   @CsvSource({"select/cons_tres, a, 1", "select/cons_tres, a|b, 0", "select/linear, a, 0"})
   void onlyConsTresReclaimsLicensesAndNeverForAChoice(String plugin, String asked, int victims) {
     site(2, "Licenses=a:1,b:1", RECLAIM);

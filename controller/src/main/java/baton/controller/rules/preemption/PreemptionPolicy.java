@@ -358,7 +358,7 @@ public final class PreemptionPolicy {
 
   /** How long a victim may still run. */
   public Duration graceTime(Job victim, Job preemptor) {
-    return borrowsFrom(victim, preemptor)
+    return lendersOf(victim, preemptor).findAny().isPresent()
         ? Duration.ofSeconds(victim.request().warnTimeSeconds())
         : configuredGraceTime(victim);
   }
@@ -414,14 +414,19 @@ public final class PreemptionPolicy {
   }
 
   private boolean borrowsFrom(Job victim, Job preemptor) {
+    // Jobs of the same reservation would preempt each other in turns.
+    return lendersOf(victim, preemptor)
+        .anyMatch(reservation -> !Reservations.isNamedBy(reservation, victim.request()));
+  }
+
+  /** The preemptor's lending reservations on whose nodes a yielding job runs, even as a member. */
+  private Stream<Reservation> lendersOf(Job victim, Job preemptor) {
     if (!Borrowing.yieldsToReservations(state, victim)) {
-      return false;
+      return Stream.empty();
     }
     List<NodeName> nodes = Holding.heldBy(victim).stream().map(Holding::node).toList();
-    // Jobs of the same reservation would preempt each other in turns.
     return lendingReservations(preemptor)
-        .filter(reservation -> !Reservations.isNamedBy(reservation, victim.request()))
-        .anyMatch(reservation -> Reservations.hasAny(reservation, nodes));
+        .filter(reservation -> Reservations.hasAny(reservation, nodes));
   }
 
   private Partition partitionOf(Job job) {
