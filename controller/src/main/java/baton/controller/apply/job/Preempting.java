@@ -25,7 +25,7 @@ import java.util.List;
  * Cancels or requeues a victim of preemption, at once or after its grace time. The caller has
  * checked that the job is running or suspended, and may be preempted.
  *
- * <p>Source of the behaviour: 22.05-26.05 preempt.c, src/slurmctld/job_mgr.c.
+ * <p>Source of the behaviour: 22.05-26.05 preempt.c, src/slurmctld/job_mgr.c and gang.c.
  */
 public final class Preempting {
 
@@ -78,7 +78,15 @@ public final class Preempting {
     for (Job component : activeComponents(change.state(), job)) {
       change.put(component.toBuilder().preemptTime(change.now()));
     }
+    List<Job> components = activeComponents(change.state(), change.job(job.id()));
     stop(change, change.job(job.id()));
+    for (Job component : components) {
+      Job ending = change.job(component.id());
+      if (wantsOwnSignal(change.config(), component) && !ending.completingNodes().isEmpty()) {
+        // as with slurmctld, it races with the kill
+        WarningSignal.sendOwn(change, ending);
+      }
+    }
   }
 
   /** Restores the time limit of a job that has a PreemptTime, but whose mode does not end jobs. */
@@ -106,8 +114,8 @@ public final class Preempting {
   }
 
   /**
-   * Stops a victim without grace, and without setting its PreemptTime. It is requeued if its mode
-   * and its request allow that, and ends as PREEMPTED otherwise.
+   * Stops a victim without grace, a warning or a PreemptTime, as the gang scheduler does. It is
+   * requeued if its mode and its request allow that, and ends as PREEMPTED otherwise.
    */
   public static void stop(Change change, Job victim) {
     boolean requeue = PreemptionPolicy.of(change.state()).requeues(victim);
@@ -115,11 +123,6 @@ public final class Preempting {
       Job next = requeue ? NextRun.again(change, job).build() : job;
       JobState state = requeue ? JobState.PENDING : JobState.PREEMPTED;
       JobEnd.end(change, next, state, JobState.PREEMPTED, EffectKind.KILL_PREEMPTED);
-      Job ending = change.job(job.id());
-      if (wantsOwnSignal(change.config(), job) && !ending.completingNodes().isEmpty()) {
-        // as with slurmctld, it races with the kill
-        WarningSignal.sendOwn(change, ending);
-      }
     }
   }
 

@@ -368,6 +368,15 @@ class GangSchedulingTest {
   }
 
   @Test
+  void victimGetsNoUserSignal() {
+    site(1, 1, PreemptMode.CANCEL, parameter("PreemptParameters", "send_user_signal"));
+    JobId low = submit(request("low", 4).warnSignal(10).warnTimeSeconds(30));
+    submit("high", 4);
+    assertEquals(1, effects(low, EffectKind.KILL_PREEMPTED).size());
+    assertEquals(List.of(), effects(low, EffectKind.SIGNAL_JOB));
+  }
+
+  @Test
   void guardRefusesFullRowsEqualTiersAndHigherTiers() {
     for (String holder : List.of("low", "peer", "high")) {
       site(1, 1, PreemptMode.SUSPEND);
