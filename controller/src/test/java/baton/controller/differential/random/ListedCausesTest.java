@@ -38,6 +38,18 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyCancelledTasksExcuseARefusedRequeueOfAnArray() throws IOException {
+    String steps = "a = alice sbatch --array=1-3 x;alice scancel %s;alice scontrol requeue {a}";
+    Results refused =
+        new Results(
+            "24.11",
+            "exit code 0",
+            "stderr: Requested operation is presently disabled for job {a};exit code 1");
+    assertTrue(refused.passAfter(steps.formatted("{a}_[1-3]")));
+    assertFalse(refused.passAfter(steps.formatted("{a}")));
+  }
+
+  @Test
   void onlyAJobThatSlurmctldHasFoundUnfitMayLoseThatReason() throws IOException {
     String steps = "a = alice sbatch x;b = alice sbatch x;%sroot squeue";
     Results released = reasons("Priority", "BadConstraints");
