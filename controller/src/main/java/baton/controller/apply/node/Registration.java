@@ -23,6 +23,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.job.UnsavedBoot;
@@ -231,8 +232,16 @@ public final class Registration {
     }
   }
 
-  /** A reason that names an unknown job stays: it keeps reboots and power saving off that job. */
+  /**
+   * A reason that names an unknown job stays: it keeps reboots and power saving off that job. So
+   * does that of a drain where Baton writes slurm.conf, because it then ends drains for such
+   * faults.
+   */
   private static boolean losesItsReason(Change change, Node node) {
+    if (NodeLifecycle.has(node, NodeFlag.DRAIN)
+        && change.state().machines().settings().source() == ConfSource.GROUP) {
+      return false;
+    }
     return (NodeLifecycle.isDown(node) || NodeLifecycle.hasAny(node, NodeFlag.DRAIN, NodeFlag.FAIL))
         && !UnknownWork.isOn(node)
         && change.follows(NodeRule.INVALID_NODES_SHOW_THEIR_FAULT)

@@ -22,6 +22,9 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.MachineSettings;
+import baton.controller.model.machine.Machines;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
 import baton.protocol.error.SlurmError;
@@ -284,6 +287,16 @@ final class NodeStatesEndTest {
     cluster.pass(50);
     cluster.register(N1, told -> told.cpus(2));
     assertEquals(first, node().reasonTime());
+  }
+
+  @Test
+  void anAdministratorsDrainNeverLooksLikeOneThatBatonEnds() {
+    cluster.configure(config -> config.release("23.02"));
+    MachineSettings settings = MachineSettings.builder().source(ConfSource.GROUP).build();
+    cluster.show(state -> state.toBuilder().machines(Machines.NONE.with(settings)).build());
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    cluster.register(N1, told -> told.cpus(2));
+    assertEquals("by hand", node().reason());
   }
 
   @Test
