@@ -145,30 +145,31 @@ public final class FailedLaunch {
   }
 
   /**
-   * The same for a batch host that lists other steps of the job, but no script. With RunInJob, the
-   * extern step is there while its prolog runs.
+   * The same for a batch host that lists other steps of the job, but no script. Only its status
+   * counts, because with RunInJob the extern step is there for as long as its prolog runs.
    */
-  public static boolean isConfirmedBesideSteps(
-      Change change, Job job, NodeRegistration said, Instant seen) {
+  public static boolean isConfirmedBesideSteps(Change change, Job job, NodeRegistration said) {
     return change.follows(LaunchRule.RESTARTS_FAIL_LIKE_FIRST_RUNS)
-        && isConfirmed(change, job, said, seen)
-        && (isTold(said) || !UnseenScript.mayBeInProlog(job, said.node()));
+        && isNoted(change, job, said.node())
+        && isTold(said);
   }
 
   /**
-   * Whether a note outlasts a registration that lists the job. Only the script refutes it, and even
-   * that not while another node may be about to confirm it.
+   * Whether a note outlasts a registration that lists the job: its confirmation may be on its way.
    */
   public static boolean staysNoted(Change change, Job job, boolean listsScript) {
     return change.follows(LaunchRule.RESTARTS_FAIL_LIKE_FIRST_RUNS)
-        && job.launchGivenUpTime() != null
-        && (!listsScript || mayBeOfAnotherNode(change, job));
+        && (listsScript ? mayBeOfAnotherNode(change, job) : isRecent(change, job));
+  }
+
+  private static boolean isRecent(Change change, Job job) {
+    Instant noted = job.launchGivenUpTime();
+    return noted != null
+        && change.now().isBefore(noted.plusSeconds(change.config().messageTimeoutSeconds()));
   }
 
   private static boolean mayBeOfAnotherNode(Change change, Job leader) {
-    Instant noted = leader.launchGivenUpTime();
-    return noted != null
-        && change.now().isBefore(noted.plusSeconds(change.config().messageTimeoutSeconds()))
+    return isRecent(change, leader)
         && (HetGroups.isComponent(leader) || Holding.heldBy(leader).size() > 1);
   }
 
@@ -300,14 +301,6 @@ public final class FailedLaunch {
   static boolean hasFailedProlog(Change change, Job job) {
     return HetGroups.withOthers(change.state(), job).stream()
         .anyMatch(one -> one.prologFailureTime() != null);
-  }
-
-  /** Under NoHold, only the next registration tells a failed prolog from an unanswered launch. */
-  static boolean mayBeOfUnreportedProlog(Change change, Job job) {
-    return change.follows(LaunchRule.EARLY_PROLOG_FAILURES_HOLD_JOBS)
-        && JobLaunch.hasPrologAtAllocation(change)
-        && JobLaunch.isNotHeld(change)
-        && job.launchState() == LaunchState.SENDING;
   }
 
   private static void giveUp(Change change, Job job, boolean withoutEnvironment) {

@@ -49,9 +49,6 @@ public final class Requeueing {
     if (heldByRule && job.restartCount() > 0) {
       return FailedLaunch.reported(change, job, command);
     }
-    if (heldByRule && FailedLaunch.mayBeOfUnreportedProlog(change, job)) {
-      return FailedLaunch.noted(change, job);
-    }
     SlurmError refusal = refusal(change, job, command);
     if (refusal == SlurmError.ESLURM_DISABLED && nodeFailed && isLastTask(change, job)) {
       // slurmd would cancel it next, by the id that also names its array

@@ -8,7 +8,6 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.JobLifecycle;
-import java.time.Instant;
 
 /** What a registration proves about a job of which it lists a step. */
 final class ListedJobs {
@@ -22,18 +21,17 @@ final class ListedJobs {
   /**
    * The node lists a step of the job. An extern step says nothing about a launch that has failed.
    *
-   * @return whether the node is to be asked again for the script
+   * @return whether the node is to be asked again, so that the note ends
    */
-  static boolean shown(
-      Change change, Job job, NodeRegistration said, Instant seen, boolean listsScript) {
-    if (!listsScript && FailedLaunch.isConfirmedBesideSteps(change, job, said, seen)) {
+  static boolean shown(Change change, Job job, NodeRegistration said, boolean listsScript) {
+    if (!listsScript && FailedLaunch.isConfirmedBesideSteps(change, job, said)) {
       FailedLaunch.confirmed(change, job, said);
       return false;
     }
     boolean isBatchHost = said.node().equals(job.batchHost());
     boolean staysNoted = FailedLaunch.staysNoted(change, job, listsScript);
     endDoubts(change, job, job.unseen() && isBatchHost, staysNoted);
-    return staysNoted && isBatchHost && !listsScript && job.launchState() == LaunchState.ACCEPTED;
+    return staysNoted && isBatchHost && job.launchState() == LaunchState.ACCEPTED;
   }
 
   private static void endDoubts(Change change, Job job, boolean isToShow, boolean staysNoted) {

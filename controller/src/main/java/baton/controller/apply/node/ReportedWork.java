@@ -101,7 +101,7 @@ final class ReportedWork {
         node.name(),
         job -> {
           if ((ListedJobs.needsScript(job, node.name()) ? scripts : alive).contains(job.id())) {
-            if (ListedJobs.shown(change, job, said, seen, scripts.contains(job.id()))) {
+            if (ListedJobs.shown(change, job, said, scripts.contains(job.id()))) {
               missed.add(job.id());
             }
           } else if (FailedLaunch.isConfirmed(change, job, said, seen)) {

@@ -30,8 +30,6 @@ import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A launch on two nodes fails, and the messages about that come in any order. */
 class FailedWideLaunchTest {
@@ -111,18 +109,17 @@ class FailedWideLaunchTest {
   }
 
   @Test
-  void aScriptBesideAnExternStepHasTimeToStart() {
+  void aLateRequestEndsNoRunWhosePrologIsSlow() {
     restart(CONTAIN);
     giveUp(Sluid.NONE);
-    for (int i = 0; i < 5; i++) {
-      cluster.pass(21);
-      register(N1, FINE, EXTERN_STEP);
-      assertEquals(JobState.RUNNING, job().state(), "the extern step may run the prolog");
-      assertTrue(cluster.state().nodes().require(N1).registrationOwed());
-    }
+    register(N1, FINE, EXTERN_STEP);
+    assertTrue(cluster.state().nodes().require(N1).registrationOwed());
+    cluster.pass(200);
     endProlog(N1, FINE);
     register(N1, FINE, EXTERN_STEP);
-    assertHeld();
+    assertEquals(JobState.RUNNING, job().state());
+    assertNull(job().launchGivenUpTime());
+    assertFalse(cluster.state().nodes().require(N1).registrationOwed());
   }
 
   @Test
@@ -176,21 +173,10 @@ class FailedWideLaunchTest {
     assertEquals(Reply.rejected(SlurmError.ESLURM_DISABLED), giveUp(Sluid.NONE));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"n1", "n2"})
-  void underNoHoldTheRegistrationTellsOfIt(String node) {
-    start(NO_HOLD, true);
-    giveUp(Sluid.NONE);
-    register(NodeName.of(node), PROLOG_FAILED);
-    assertHeld();
-  }
-
   @Test
   void anUnansweredLaunchUnderNoHoldHoldsNoJob() {
     start(NO_HOLD, true);
     giveUp(Sluid.NONE);
-    register(N1, SlurmError.SLURM_COMMUNICATIONS_SEND_ERROR);
-    cluster.loseLaunch(JOB);
     assertEquals(JobState.PENDING, job().state());
     assertTrue(job().priority() > 0);
   }
