@@ -163,6 +163,9 @@ public enum JobRule implements FormatRule {
   /** A crontab's job may be requeued again after the run that a restore found; it never could. */
   RESTORES_BIND_ONE_CRON_RUN(Format.V5),
 
+  /** A fence keeps the SLUID of the run that it ends. */
+  FENCES_NAME_THEIR_RUN(Format.V5),
+
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
   STARTS_ARE_ADMITTED_AGAIN(Format.V5);
 

@@ -20,6 +20,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.EndedRun;
 import baton.controller.rules.node.NodeLifecycle;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -191,9 +192,11 @@ public final class JobEnd {
    */
   public static void fence(Change change, Job job, List<NodeName> nodes) {
     if (!nodes.isEmpty()) {
+      boolean isNamed = change.follows(JobRule.FENCES_NAME_THEIR_RUN);
       change.owe(
           Effect.builder()
               .kind(EffectKind.ABORT_JOB)
+              .text(isNamed ? EndedRun.textOfFence(EndedRun.of(change.facts(), job)) : null)
               .jobId(job.id())
               .restartCount(job.restartCount())
               .nodes(nodes));

@@ -22,11 +22,13 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
 import baton.controller.model.job.LaunchState;
+import baton.controller.model.job.Sluid;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
+import baton.controller.rules.node.EndedRun;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -91,7 +93,7 @@ final class ReportedWork {
               UnsavedWork.found(change, step.jobId(), job);
             }
             if (leftOver || !RestoredJobs.mayRunUnknown(change, step.jobId(), node.name())) {
-              abort(change, node.name(), step.jobId());
+              abort(change, node.name(), step.jobId(), EndedRun.listed(said, step));
             }
           }
         });
@@ -304,13 +306,15 @@ final class ReportedWork {
         && job.launchAnswerTime() != null;
   }
 
-  private static void abort(Change change, NodeName node, JobId jobId) {
+  private static void abort(Change change, NodeName node, JobId jobId, Sluid run) {
     if (change.state().isFenced(node)
         && change.effectsOf(jobId).stream()
             .anyMatch(
                 effect -> effect.kind() == EffectKind.ABORT_JOB && effect.nodes().contains(node))) {
       return;
     }
-    change.owe(Effect.builder().kind(EffectKind.ABORT_JOB).jobId(jobId).nodes(List.of(node)));
+    String text = change.follows(JobRule.FENCES_NAME_THEIR_RUN) ? EndedRun.textOfFence(run) : null;
+    change.owe(
+        Effect.builder().kind(EffectKind.ABORT_JOB).jobId(jobId).text(text).nodes(List.of(node)));
   }
 }

@@ -10,12 +10,14 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Step;
 import baton.controller.model.StepShare;
+import baton.controller.model.job.Sluid;
 import baton.controller.model.resource.Resources;
 import baton.controller.query.StepAnswers;
 import baton.controller.query.WireGres;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.EndedRun;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.reservation.Reservations;
@@ -129,7 +131,9 @@ public final class Credentials {
   public static JobCredential kill(
       ClusterState state, Job job, Identity identity, Release release, Instant made) {
     JobCredentialBody body =
-        common(state, job, identity, release, made).stepId(step(job.id(), NoVal.NO_VAL)).build();
+        common(state, job, identity, release, made)
+            .stepId(run(job.id(), EndedRun.of(state.facts(), job)))
+            .build();
     return JobCredential.builder().body(body).build();
   }
 
@@ -138,7 +142,12 @@ public final class Credentials {
     return StepId.builder().sluid(job.sluid().value()).jobId(job.id()).stepId(stepId).build();
   }
 
-  /** What is to end, or is asked about: whichever start of the job it is of. */
+  /** One run of a job with all its steps; any run if the SLUID is none. */
+  public static StepId run(JobId jobId, Sluid sluid) {
+    return StepId.builder().sluid(sluid.value()).jobId(jobId).stepId(NoVal.NO_VAL).build();
+  }
+
+  /** What is signalled, or is asked about: whichever start of the job it is of. */
   public static StepId step(JobId jobId, long stepId) {
     return StepId.builder().jobId(jobId).stepId(stepId).build();
   }

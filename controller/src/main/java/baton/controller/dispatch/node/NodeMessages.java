@@ -20,6 +20,7 @@ import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.EndedRun;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.Settings;
@@ -187,7 +188,7 @@ final class NodeMessages {
             .jobGres(WireGres.forScripts(job, release))
             .exitCode(job.exitCode())
             .hetJobId(HetGroups.leaderOf(job))
-            .stepId(Credentials.step(job.id(), NoVal.NO_VAL))
+            .stepId(Credentials.run(job.id(), EndedRun.of(state.facts(), job)))
             .jobState(stateOfRun(job).value() | job.stateFlags())
             .userId(request.userId())
             .groupId(request.groupId())
@@ -227,7 +228,7 @@ final class NodeMessages {
         KillJob.builder()
             .hasCredential(false)
             .nodes(HostList.of(effect.nodes().stream().map(NodeName::value).toList()).ranged())
-            .stepId(Credentials.step(effect.jobId(), NoVal.NO_VAL))
+            .stepId(Credentials.run(effect.jobId(), EndedRun.ofFence(effect)))
             .selectPluginId(SelectPlugin.idOf(state.config()))
             .startTime(WireTimes.seconds(abortedStart(effect, job)))
             .time(WireTimes.seconds(effect.madeAt()));

@@ -1,14 +1,20 @@
 package baton.controller.dispatch.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
+import baton.controller.model.ClusterFacts;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
+import baton.controller.model.RunningStep;
+import baton.controller.model.job.Sluid;
+import baton.controller.rules.node.EndedRun;
 import baton.protocol.message.Identity;
 import baton.protocol.message.KillJob;
 import baton.protocol.type.JobId;
@@ -16,6 +22,9 @@ import baton.protocol.type.Release;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node takes the environment of its epilog from the message that ends the job. */
 class EpilogFactsTest {
@@ -65,6 +74,54 @@ class EpilogFactsTest {
     effect = effect.toBuilder().text("the reservation has ended").build();
     assertEquals("the reservation has ended", kill(job, EffectKind.KILL_TIME_LIMIT).details());
     assertNull(termination(job).details());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINATE_JOB", "KILL_TIME_LIMIT", "KILL_PREEMPTED"})
+  void aKillNamesTheRunThatEnds(EffectKind kind) {
+    assertNotEquals(0, job.sluid().value());
+    assertEquals(job.sluid().value(), kill(job, kind).stepId().sluid());
+    assertEquals(job.sluid().value(), kill(job, kind).credential().body().stepId().sluid());
+  }
+
+  @Test
+  void aKillNamesNoRunIfTheNodeMayHaveALaterOne() {
+    assertEquals(0, termination(job.toBuilder().restored(true).build()).stepId().sluid());
+    assertEquals(0, termination(job.toBuilder().restartInDoubt(true).build()).stepId().sluid());
+    ClusterFacts restored =
+        cluster.state().facts().toBuilder().restoredAt(job.startTime().plusSeconds(1)).build();
+    assertEquals(Sluid.NONE, EndedRun.of(restored, job));
+  }
+
+  @Test
+  void aFenceNamesItsRunAfterTheRequeue() {
+    cluster.sendLaunch(job.id());
+    cluster.pass(10);
+    cluster.setNode(job.batchHost(), NodeState.DOWN.value());
+    assertNotEquals(job.sluid(), cluster.job(job.id()).sluid());
+    assertEquals(job.sluid().value(), abortedRun(job.id()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V25_05, false", "V25_11, true"})
+  void anAbortNamesTheRunThatTheNodeHasListed(Release release, boolean isNamed) {
+    JobId forgotten = JobId.of(99);
+    long sluid = Sluid.of(0xfff, forgotten, cluster.now()).value();
+    RunningStep step = RunningStep.builder().jobId(forgotten).sluid(sluid).build();
+    cluster.register(
+        job.batchHost(),
+        said -> said.protocolVersion(release.protocolVersion()).runningSteps(List.of(step)));
+    assertEquals(isNamed ? sluid : 0, abortedRun(forgotten));
+  }
+
+  private long abortedRun(JobId id) {
+    Effect fence =
+        cluster.state().effectsOf(id).stream()
+            .filter(owed -> owed.kind() == EffectKind.ABORT_JOB)
+            .findFirst()
+            .orElseThrow();
+    Job now = cluster.state().jobs().get(id).orElse(null);
+    return ((KillJob) NodeMessages.abort(cluster.state(), fence, now).body()).stepId().sluid();
   }
 
   private KillJob termination(Job ended) {

@@ -1,0 +1,48 @@
+package baton.controller.rules.node;
+
+import baton.controller.model.ClusterFacts;
+import baton.controller.model.Effect;
+import baton.controller.model.Job;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.RunningStep;
+import baton.controller.model.job.Sluid;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
+
+/**
+ * The run that a kill or a fence names. From 25.11, slurmd gives that SLUID to the epilog, and
+ * revokes only that run's credentials. It ends the steps of every run of the job either way.
+ *
+ * <p>Source of the behaviour: 25.11-26.05 src/slurmd/slurmd/req.c and cred_context.c.
+ */
+public final class EndedRun {
+  private EndedRun() {}
+
+  /** The run that holds the job's nodes; none if they may have a later one than the state knows. */
+  public static Sluid of(ClusterFacts facts, Job job) {
+    // a node that shows a restored job may be showing its next run
+    boolean isFromBackup =
+        facts.restoredAt() != null
+            && job.startTime() != null
+            && job.startTime().isBefore(facts.restoredAt());
+    return isFromBackup || job.restored() || job.restartInDoubt() ? Sluid.NONE : job.sluid();
+  }
+
+  /** The run of a step that a node has listed. Before 25.11, slurmd sends garbage there. */
+  public static Sluid listed(NodeRegistration said, RunningStep step) {
+    boolean isNamed =
+        Release.of(said.protocolVersion())
+            .filter(Behaviour.MESSAGES_NAME_THEIR_RUN::in)
+            .isPresent();
+    return isNamed ? Sluid.of(step.sluid()) : Sluid.NONE;
+  }
+
+  /** A fence may outlive its run and its job, so it keeps the SLUID as its text. */
+  public static String textOfFence(Sluid run) {
+    return run.isNone() ? null : run.text();
+  }
+
+  public static Sluid ofFence(Effect fence) {
+    return fence.text() == null ? Sluid.NONE : Sluid.parse(fence.text());
+  }
+}
