@@ -1,6 +1,7 @@
 package baton.controller.dispatch.credential;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -21,6 +22,7 @@ import baton.controller.rules.node.EndedRun;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.Settings;
 import baton.controller.rules.step.ReportedCpus;
 import baton.protocol.message.Identity;
 import baton.protocol.message.JobCredential;
@@ -174,6 +176,19 @@ public final class Credentials {
     return job.arrayTaskId() == NoVal.NO_VAL ? "slurm-%j.out" : "slurm-%A_%a.out";
   }
 
+  /**
+   * The owner as a credential describes him. Under disable_send_gids it has only his ids, so that
+   * each node looks him up, unless the nodes depend on the description.
+   */
+  static Identity asSent(ClusterConfig config, Identity owner) {
+    boolean isNeeded =
+        Settings.ENABLE_NSS_SLURM.in(config)
+            || (Settings.AUTH_IS_SLURM.in(config) && Settings.USE_CLIENT_IDS.in(config));
+    return isNeeded || !Settings.DISABLE_SEND_GIDS.in(config)
+        ? owner
+        : Identity.builder().userId(owner.userId()).groupId(owner.groupId()).build();
+  }
+
   private static JobCredentialBody.Builder common(
       ClusterState state, Job job, Identity identity, Release release, Instant made) {
     JobRequest request = job.request();
@@ -188,7 +203,7 @@ public final class Credentials {
     BitString cores = cores(job);
     ShownSharing sharing = ShownSharing.of(state, job);
     return JobCredentialBody.builder()
-        .identity(identity)
+        .identity(asSent(state.config(), identity))
         .jobGres(WireGres.ofJob(allocation(job)))
         .coreSpec(request.coreSpecialization())
         .account(request.account())

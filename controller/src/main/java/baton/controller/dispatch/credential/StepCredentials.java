@@ -71,8 +71,9 @@ public final class StepCredentials {
    * @param nodes where to
    */
   public CompletionStage<Optional<SbcastCredential>> ofBroadcast(
-      Job job, long stepId, String nodes, Instant now, Release release) {
+      ClusterState state, Job job, long stepId, String nodes, Instant now, Release release) {
     return identity(job)
+        .thenApply(owner -> Credentials.asSent(state.config(), owner))
         .thenCompose(identity -> {
           SbcastCredential unsigned =
               SbcastCredential.builder()

@@ -252,6 +252,7 @@ public final class StepHandlers {
     }
     return credentials
         .ofBroadcast(
+            state,
             job,
             stepId == NoVal.NO_VAL ? job.nextStepId() : stepId,
             nodes.get(),

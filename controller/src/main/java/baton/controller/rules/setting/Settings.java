@@ -65,6 +65,8 @@ public final class Settings {
       Setting.text("MpiParams").map(Settings::ports);
   public static final Setting<Boolean> ENABLE_NSS_SLURM =
       Setting.optionSubstring("LaunchParameters", "enable_nss_slurm");
+  public static final Setting<Boolean> DISABLE_SEND_GIDS =
+      Setting.optionSubstring("LaunchParameters", "disable_send_gids");
   public static final Setting<Boolean> SCRON_ENABLE =
       Setting.optionSubstring("ScronParameters", "enable");
   public static final Setting<Boolean> SCRON_EXPLICIT_SCANCEL =

@@ -1,0 +1,69 @@
+package baton.controller.dispatch.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.journal.JobText;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.protocol.message.BatchJobLaunch;
+import baton.protocol.message.Identity;
+import baton.protocol.message.PrologLaunch;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
+import baton.protocol.type.Release;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What slurmctld leaves out of a launch, or replaces in it. */
+class LaunchOptionsTest {
+  private static final Identity ALICE =
+      Identity.builder()
+          .userId(Fixture.ALICE.uid())
+          .groupId(Fixture.ALICE.gid())
+          .userName("alice")
+          .groupIds(Longs.of(2001, 3000))
+          .build();
+
+  private final Fixture cluster = Fixture.withNodes(1);
+
+  @ParameterizedTest
+  @CsvSource({
+    "slurmstepd_memlock, auth/munge, '', true",
+    "'slurmstepd_memlock,Disable_Send_Gids', auth/munge, '', false",
+    "'disable_send_gids,enable_nss_slurm', auth/munge, '', true",
+    "disable_send_gids, auth/munge, use_client_ids, false",
+    "disable_send_gids, auth/slurm, '', false",
+    "disable_send_gids, auth/slurm, use_client_ids, true"
+  })
+  void nodesMayLookUpTheOwnerThemselves(String launch, String type, String info, boolean isSent) {
+    cluster.configure(config ->
+        config.parameters(
+            Fixture.parameters(
+                "LaunchParameters=" + launch, "AuthType=" + type, "AuthInfo=" + info)));
+    Job job = started(Fixture.batch());
+    Identity sent = isSent ? ALICE : ALICE.toBuilder().userName(null).groupIds(Longs.of()).build();
+    assertEquals(sent, launch(job).credential().body().identity());
+    assertEquals(sent, prolog(job).credential().body().identity());
+  }
+
+  private Job started(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id);
+  }
+
+  private BatchJobLaunch launch(Job job) {
+    byte[] environment = JobText.ofEnvironment(List.of("A=b"));
+    return (BatchJobLaunch)
+        NodeMessages.batchLaunch(
+                cluster.state(), job, ALICE, Release.V24_11, new byte[0], environment)
+            .body();
+  }
+
+  private PrologLaunch prolog(Job job) {
+    return (PrologLaunch)
+        NodeMessages.prologLaunch(cluster.state(), job, ALICE, Release.V24_11).body();
+  }
+}
