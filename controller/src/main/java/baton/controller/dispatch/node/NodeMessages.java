@@ -13,6 +13,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.query.WireGres;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.LinearFit;
@@ -21,6 +22,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.EndedRun;
+import baton.controller.rules.node.Loopback;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.Settings;
@@ -35,20 +37,23 @@ import baton.protocol.message.RebootNodesRequest;
 import baton.protocol.message.SignalTasks;
 import baton.protocol.message.StepId;
 import baton.protocol.message.SuspendInternal;
+import baton.protocol.net.OwnHost;
 import baton.protocol.net.frame.Message;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.RunLengths;
 import baton.protocol.type.WireTimes;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The messages that pay effects, made from the state alone. Sources: job_scheduler.c,
- * node_scheduler.c and job_mgr.c of slurmctld, 22.05 to 26.05.
+ * The messages that pay effects, made from the state and this host's name. Sources:
+ * job_scheduler.c, node_scheduler.c and job_mgr.c of slurmctld, 22.05 to 26.05.
  */
 final class NodeMessages {
   private static final int SUSPEND = 0;
@@ -154,7 +159,7 @@ final class NodeMessages {
             .workDirectory(request.workDir())
             .jobGres(WireGres.forScripts(job, release))
             .x11(request.x11())
-            .x11AllocHost(request.x11() == 0 ? null : request.responseHost())
+            .x11AllocHost(request.x11() == 0 ? null : x11Host(state, request.responseHost()))
             .x11AllocPort(request.x11() == 0 ? 0 : request.otherPort())
             .x11MagicCookie(request.x11MagicCookie())
             .x11Target(request.x11Target())
@@ -164,6 +169,20 @@ final class NodeMessages {
             .userName(identity.userName())
             .build();
     return new Message(MessageType.REQUEST_LAUNCH_PROLOG, body);
+  }
+
+  /** A client that came over loopback is on this host, and a node would connect to itself. */
+  private static String x11Host(ClusterState state, String client) {
+    // an imported job has the short form of the IPv6 address
+    boolean isHere = client != null && (Loopback.is(client) || client.equals("::1"));
+    if (!isHere || !Behaviour.X11_AVOIDS_LOOPBACK.in(EmulatedRelease.of(state.config()))) {
+      return client;
+    }
+    try {
+      return OwnHost.name();
+    } catch (IOException unreadable) {
+      return client; // still right for a node on this host
+    }
   }
 
   /**

@@ -9,9 +9,11 @@ import baton.controller.model.JobRequest;
 import baton.protocol.message.BatchJobLaunch;
 import baton.protocol.message.Identity;
 import baton.protocol.message.PrologLaunch;
+import baton.protocol.net.OwnHost;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +48,24 @@ class LaunchOptionsTest {
     Identity sent = isSent ? ALICE : ALICE.toBuilder().userName(null).groupIds(Longs.of()).build();
     assertEquals(sent, launch(job).credential().body().identity());
     assertEquals(sent, prolog(job).credential().body().identity());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, 127.0.0.1, false",
+    "23.02, 127.0.1.1, true",
+    "24.11, 0:0:0:0:0:0:0:1, true",
+    "24.11, ::1, true",
+    "24.11, 192.0.2.7, false"
+  })
+  void aNodeIsNotSentToItsOwnLoopbackForX11(String release, String client, boolean isReplaced)
+      throws IOException {
+    cluster.configure(config -> config.release(release));
+    Job job = started(Fixture.batch());
+    JobRequest forwarding = job.request().toBuilder().x11(1).responseHost(client).build();
+    assertEquals(
+        isReplaced ? OwnHost.name() : client,
+        prolog(job.toBuilder().request(forwarding).build()).x11AllocHost());
   }
 
   private Job started(JobRequest.Builder request) {

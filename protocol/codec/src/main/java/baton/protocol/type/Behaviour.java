@@ -734,6 +734,8 @@ public enum Behaviour {
   LINEAR_LEAVES_THREADS_OUT(V23_11),
   /** SLURM_TASKS_PER_NODE comes from the controller. */
   TASKS_PER_NODE_ARE_TOLD(V26_05),
+  /** For X11, nodes get the controller's name in place of a loopback address (node_scheduler.c). */
+  X11_AVOIDS_LOOPBACK(V23_02),
   /** Where no output file is named, the controller names the default. */
   DEFAULT_OUTPUT_IS_NAMED(V25_11),
   /** Who wants mail of a job's end, but not of its failure, is told of a failure as an end. */
