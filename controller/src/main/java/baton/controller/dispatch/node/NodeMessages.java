@@ -125,8 +125,6 @@ final class NodeMessages {
             .reservation(Reservations.nameHolding(state.reservations(), job))
             .profile(request.profile())
             .acctGatherFrequency(request.samplingIntervals())
-            .tresBind(request.tresBind())
-            .tresFrequency(request.tresFrequency())
             .tresPerTask(request.tresPerTask())
             .cpuFrequencyMin(request.cpuFrequencyMin())
             .cpuFrequencyMax(request.cpuFrequencyMax())

@@ -1,6 +1,7 @@
 package baton.controller.dispatch.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.journal.JobText;
@@ -15,6 +16,7 @@ import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -66,6 +68,16 @@ class LaunchOptionsTest {
     assertEquals(
         isReplaced ? OwnHost.name() : client,
         prolog(job.toBuilder().request(forwarding).build()).x11AllocHost());
+  }
+
+  @Test
+  void aScriptGetsNoBindingOrFrequencyOfDevices() {
+    Job job = started(Fixture.batch());
+    JobRequest asking =
+        job.request().toBuilder().tresBind("gres/gpu:closest").tresFrequency("gpu:low").build();
+    BatchJobLaunch launch = launch(job.toBuilder().request(asking).build());
+    assertNull(launch.tresBind());
+    assertNull(launch.tresFrequency());
   }
 
   private Job started(JobRequest.Builder request) {
