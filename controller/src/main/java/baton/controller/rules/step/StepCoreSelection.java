@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * The cores of one node that a step gets, out of those that its job holds there: idle ones, socket
- * by socket or around the sockets, and with overcommit also cores of others.
+ * by socket or around the sockets, and with overcommit before 25.05 also cores of others.
  */
 final class StepCoreSelection {
   private final NodeDefinition defined;
@@ -58,6 +58,7 @@ final class StepCoreSelection {
       int n,
       List<BitString> among,
       StepRequest request,
+      StepCpuRules rules,
       long count,
       long atOnce,
       boolean all) {
@@ -69,10 +70,14 @@ final class StepCoreSelection {
     if (taking.take(false, atOnce) || taking.useAll) {
       return taking.done();
     }
-    if (!StepFlag.OVERCOMMIT.isIn(request.flags())) {
+    boolean hasNone = taking.taken.isEmpty();
+    if (!StepFlag.OVERCOMMIT.isIn(request.flags()) || (hasNone && rules.needsIdleCore())) {
       return new Taken(null, SlurmError.ESLURM_NODES_BUSY);
     }
-    taking.take(true, atOnce);
+    // slurmctld 25.05 starts the step without any core, which leaves nothing to bind it to
+    if (hasNone || !rules.keepsToIdleCores()) {
+      taking.take(true, atOnce);
+    }
     return taking.done();
   }
 

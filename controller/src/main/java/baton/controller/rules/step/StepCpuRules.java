@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
  * @param ownTasksPerCore whether the step's {@code --ntasks-per-core} counts, and not its job's
  * @param singleThreads whether threads that the step leaves out cost it nothing
  * @param usableThreads whether a node holds only as many CPUs as the job may use of its cores
+ * @param keepsToIdleCores whether an overcommitted step makes do with the idle cores
+ * @param needsIdleCore whether such a step waits if a node has none
  */
 public record StepCpuRules(
     int statedCpusPerTask,
@@ -27,10 +29,13 @@ public record StepCpuRules(
     boolean needsAllThreads,
     boolean ownTasksPerCore,
     boolean singleThreads,
-    boolean usableThreads) {
+    boolean usableThreads,
+    boolean keepsToIdleCores,
+    boolean needsIdleCore) {
 
   /** What formats before 5 use for all releases. */
-  public static final StepCpuRules OLDEST = new StepCpuRules(0, false, false, false, false, false);
+  public static final StepCpuRules OLDEST =
+      new StepCpuRules(0, false, false, false, false, false, false, false);
 
   private static final Pattern CPUS = Pattern.compile("(?:^|,)cpu:(\\d{1,4})(?:,|$)");
 
@@ -51,7 +56,9 @@ public record StepCpuRules(
         Behaviour.STEPS_HAVE_TASKS_PER_CORE.in(release),
         Behaviour.STEPS_TAKE_SINGLE_THREADS.in(release)
             && SelectTypeParameter.CR_CPU.isIn(config.selectTypeParameters()),
-        ReportedCpus.excludesUnusedThreads(config));
+        ReportedCpus.excludesUnusedThreads(config),
+        Behaviour.OVERCOMMIT_TAKES_IDLE_CORES.in(release),
+        Behaviour.OVERCOMMIT_NEEDS_AN_IDLE_CORE.in(release));
   }
 
   /** The CPUs of one of the job's nodes, as slurmctld counts them when it sizes a step. */

@@ -343,7 +343,7 @@ public final class StepPlacement {
     }
     long count = all ? room.held(n).cpus() : needed;
     long ofTask = tasks == 0 ? 1 : (count + (rules.sharesCores() ? tasks - 1 : 0)) / tasks;
-    return StepCoreSelection.of(room, n, among, request, count, Math.max(1, ofTask), all);
+    return StepCoreSelection.of(room, n, among, request, rules, count, Math.max(1, ofTask), all);
   }
 
   /** CPUs of the job that the tasks of one node take; whole cores where threads are left out. */

@@ -8,6 +8,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.CreateStep;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeResources;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.StepFlag;
@@ -99,6 +100,30 @@ final class StepCpuRulesTest {
     JobId job = start("24.11", SelectTypeParameter.CR_CORE, Fixture.batch());
     assertEquals(
         8, cpus(job, tasks(2).tresPerTask("cpu=4,cpu:4").flags(StepFlag.OVERCOMMIT.bit())));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, 3", "25.05, 2", "25.11, 2", "26.05, 2"})
+  void anOvercommittedStepLeavesOtherStepsTheirCores(String release, int cores) {
+    JobId job = start(release, SelectTypeParameter.CR_CORE, 1, Fixture.batch().minCpus(4));
+    assertEquals(2, cores(job, tasks(2)));
+    assertEquals(cores, cores(job, tasks(3).flags(StepFlag.OVERCOMMIT.bit())));
+  }
+
+  /** Two steps hold one thread of each core, so CPUs are left but no core is. */
+  @ParameterizedTest
+  @CsvSource({"24.11, true", "25.05, true", "25.11, false"})
+  void anOvercommittedStepWaitsForAnIdleCore(String release, boolean runs) {
+    JobId job = start(release, SelectTypeParameter.CR_CORE, Fixture.batch().minCpus(4));
+    assertEquals(1, cores(job, tasks(1)));
+    assertEquals(1, cores(job, tasks(1)));
+    Reply reply = create(job, tasks(1).flags(StepFlag.OVERCOMMIT.bit()));
+    assertEquals(runs, reply instanceof Reply.StepCreated, reply.toString());
+  }
+
+  private int cores(JobId job, StepRequest.Builder step) {
+    Reply.StepCreated created = assertInstanceOf(Reply.StepCreated.class, create(job, step));
+    return NodeResources.heldBy(created.step().shares().get(0)).cores().cardinality();
   }
 
   @ParameterizedTest

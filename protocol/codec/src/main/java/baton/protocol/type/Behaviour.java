@@ -705,6 +705,10 @@ public enum Behaviour {
   STEPS_FREE_WHOLE_CORES(V24_11),
   /** srun states a step's CPUs per task, so they need not fit every node (stepmgr.c). */
   STEPS_STATE_CPUS_PER_TASK(V24_05),
+  /** An overcommitted step makes do with the idle cores (stepmgr.c). */
+  OVERCOMMIT_TAKES_IDLE_CORES(V25_05),
+  /** It waits if a node has none (stepmgr.c). */
+  OVERCOMMIT_NEEDS_AN_IDLE_CORE(V25_11),
   /** Under CR_CPU, a step is not charged for the threads that it leaves out (step_mgr.c). */
   STEPS_TAKE_SINGLE_THREADS(V23_11),
   /** A step's own --ntasks-per-core spreads its tasks over cores (step_mgr.c). */
