@@ -1,6 +1,5 @@
 package baton.controller.rpc;
 
-import baton.protocol.message.KillJobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
@@ -11,6 +10,7 @@ import baton.controller.query.CronEntries;
 import baton.protocol.message.CrontabUpdateRequest;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobStepKill;
+import baton.protocol.message.KillJobs;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.StepId;
 import baton.protocol.type.Gid;

@@ -18,7 +18,9 @@ import baton.protocol.type.NoVal;
  */
 final class HetSignals {
 
-  /** Slurm's own signal that ends a step. From 26.05, the MPI plugins send it when a rank aborts. */
+  /**
+   * Slurm's own signal that ends a step. From 26.05, the MPI plugins send it when a rank aborts.
+   */
   private static final int SIG_TERM_KILL = 991;
 
   private HetSignals() {}

@@ -177,8 +177,8 @@ public final class Credentials {
   }
 
   /**
-   * The owner as a credential describes him. Under disable_send_gids it has only his ids, so that
-   * each node looks him up, unless the nodes depend on the description.
+   * The owner as a credential describes them. Under disable_send_gids it has only the ids, so that
+   * each node looks the user up, unless the nodes depend on the description.
    */
   static Identity asSent(ClusterConfig config, Identity owner) {
     boolean isNeeded =

@@ -1,48 +1,20 @@
 package baton.controller.rpc.job;
 
-import static baton.controller.model.job.SignalNumbers.SIGKILL;
-
-import baton.controller.apply.change.HetJobRule;
-import baton.controller.apply.change.Reply;
-import baton.controller.command.Caller;
-import baton.controller.command.Command;
-import baton.controller.command.SignalJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.PartitionName;
-import baton.controller.model.flag.KillFlag;
-import baton.controller.rpc.handler.ErrorTexts;
-import baton.controller.rpc.handler.HandlerTable;
-import baton.controller.rpc.handler.ManyCommands;
-import baton.controller.rpc.handler.Replies;
-import baton.controller.rpc.handler.RequestAuthorization;
-import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.accounting.JobQos;
-import baton.controller.rules.job.HetGroups;
-import baton.protocol.error.SlurmError;
 import baton.protocol.message.KillJobs;
-import baton.protocol.message.KillJobsResponse;
-import baton.protocol.message.KillJobsResult;
-import baton.protocol.message.MessageType;
-import baton.protocol.net.server.Answer;
-import baton.protocol.net.server.Request;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
-import baton.protocol.type.JobId;
-import baton.protocol.type.NoVal;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**

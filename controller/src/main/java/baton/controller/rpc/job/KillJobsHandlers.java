@@ -1,8 +1,5 @@
 package baton.controller.rpc.job;
 
-import baton.controller.rules.job.JobArrays;
-import baton.controller.rules.access.Permission;
-import baton.controller.rules.access.Access;
 import static baton.controller.model.job.SignalNumbers.SIGKILL;
 
 import baton.controller.apply.change.HetJobRule;
@@ -12,10 +9,7 @@ import baton.controller.command.Command;
 import baton.controller.command.SignalJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.model.NodeAllocation;
-import baton.controller.model.PartitionName;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.rpc.handler.ErrorTexts;
 import baton.controller.rpc.handler.HandlerTable;
@@ -23,8 +17,10 @@ import baton.controller.rpc.handler.ManyCommands;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
-import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.KillJobs;
 import baton.protocol.message.KillJobsResponse;
@@ -32,8 +28,6 @@ import baton.protocol.message.KillJobsResult;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
-import baton.protocol.type.HostList;
-import baton.protocol.type.HostListException;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
@@ -43,7 +37,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * scancel --ctld: signals every job that is named or that matches, and tells of those that it could
@@ -207,7 +200,7 @@ public final class KillJobsHandlers {
   }
 
   private SignalJob signal(Request request, Caller caller, KillTargets.Target target) {
- KillJobs asked = (KillJobs) request.body();
+    KillJobs asked = (KillJobs) request.body();
     return SignalJob.builder()
         .time(context.now())
         .caller(caller)

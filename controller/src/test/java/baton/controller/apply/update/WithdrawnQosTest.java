@@ -1,13 +1,12 @@
 package baton.controller.apply.update;
 
-import java.util.List;
-import baton.controller.command.AccountingChanged;
 import static baton.controller.apply.update.AccountedCluster.HIGH;
 import static baton.controller.apply.update.AccountedCluster.NORMAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.JobChanges;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -18,6 +17,7 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Jobs whose QOS their association does not have, or not any more. */
@@ -45,7 +45,8 @@ final class WithdrawnQosTest {
     cluster.configure(config -> config.accountingStorageEnforce(0x3));
     JobId deleted = cluster.accepted(Fixture.batch().qos("high"));
     JobId foreign = cluster.accepted(Fixture.batch().qos("secret"));
-    cluster.apply(AccountingChanged.builder().time(cluster.now()).removedQos(List.of(HIGH)).build());
+    cluster.apply(
+        AccountingChanged.builder().time(cluster.now()).removedQos(List.of(HIGH)).build());
     cluster.schedule();
     assertEquals(JobReason.INVALID_QOS, cluster.job(deleted).reason());
     assertEquals(JobState.RUNNING, cluster.job(foreign).state());
