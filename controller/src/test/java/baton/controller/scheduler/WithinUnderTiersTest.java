@@ -65,10 +65,10 @@ class WithinUnderTiersTest {
   }
 
   @Test
-  void linearCancelsInsteadOfRequeueing() {
+  void linearStillRequeues() {
     cluster.configure(
         config -> config.selectType("select/linear").preemptMode(within(PreemptMode.REQUEUE)));
-    assertEquals(JobState.PREEMPTED, stateOfLowerJob());
+    assertEquals(JobState.PENDING, stateOfLowerJob());
   }
 
   @Test
@@ -76,12 +76,12 @@ class WithinUnderTiersTest {
     cluster.configure(
         config -> config.preemptMode(PreemptMode.SUSPEND.bit() | PreemptFlag.GANG.bit()));
     site.change("low", partition -> partition.preemptMode(within(PreemptMode.REQUEUE)));
-    assertEquals(JobState.PREEMPTED, stateOfLowerJob());
+    assertEquals(JobState.PENDING, stateOfLowerJob());
   }
 
   @ParameterizedTest
-  @CsvSource({"24.05, RUNNING", "24.11, PREEMPTED"})
-  void aJobThatYieldsToReservationsIsCancelledFrom2411(String release, JobState state) {
+  @CsvSource({"24.05, RUNNING", "24.11, PENDING"})
+  void aJobThatYieldsToReservationsIsPreemptedFrom2411(String release, JobState state) {
     cluster.configure(config -> config.release(release).preemptMode(within(PreemptMode.REQUEUE)));
     JobId low = site.planned(job("low", 4).warnFlags(KillFlag.RESERVATION.bit()).warnSignal(10));
     site.planned(job("high", 4));

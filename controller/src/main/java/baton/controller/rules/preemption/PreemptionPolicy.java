@@ -155,10 +155,8 @@ public final class PreemptionPolicy {
     if (!isEnabled()) {
       return PreemptMode.OFF;
     }
-    int bits = bitsOf(job);
-    PreemptMode mode = PreemptMode.of(bits);
-    boolean isCancelled = mode.endsRun() ? isUnrecognised(bits) : mustEnd(job);
-    return isCancelled ? PreemptMode.CANCEL : mode;
+    PreemptMode mode = PreemptMode.of(bitsOf(job));
+    return !mode.endsRun() && mustEnd(job) ? PreemptMode.CANCEL : mode;
   }
 
   private int bitsOf(Job job) {
@@ -173,7 +171,7 @@ public final class PreemptionPolicy {
 
   /**
    * preempt/partition_prio leaves WITHIN in the mode, so slurmctld takes it for none that it knows.
-   * select/cons_tres passes such a job over. select/linear and the gang scheduler cancel it.
+   * select/cons_tres passes such a job over. Where slurmctld cancels it, Baton follows its mode.
    */
   private boolean isUnrecognised(int bits) {
     return type == PreemptType.PARTITION_PRIO && PreemptFlag.WITHIN.isIn(bits);
@@ -181,9 +179,8 @@ public final class PreemptionPolicy {
 
   /** True if a job's mode lets a search for room choose it as a victim. */
   public boolean endsForRoom(Job job) {
-    PreemptMode mode = modeOf(job);
-    if (mode != PreemptMode.CANCEL) {
-      return mode.endsRun();
+    if (!modeOf(job).endsRun()) {
+      return false;
     }
     Job leader = HetGroups.withOthers(state, job).getFirst();
     return !isUnrecognised(bitsOf(leader))
