@@ -151,6 +151,7 @@ public final class FailedLaunch {
   public static boolean isConfirmedBesideSteps(Change change, Job job, NodeRegistration said) {
     return change.follows(LaunchRule.RESTARTS_FAIL_LIKE_FIRST_RUNS)
         && isNoted(change, job, said.node())
+        && isRecent(change, job)
         && isTold(said);
   }
 

@@ -6,8 +6,10 @@ import baton.controller.model.Job;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
 import baton.controller.model.job.Sluid;
+import baton.controller.rules.job.Cron;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
+import java.time.Instant;
 
 /**
  * The run that a kill or a fence names. From 25.11, slurmd gives that SLUID to the epilog, and
@@ -20,12 +22,17 @@ public final class EndedRun {
 
   /** The run that holds the job's nodes; none if they may have a later one than the state knows. */
   public static Sluid of(ClusterFacts facts, Job job) {
-    // a node that shows a restored job may be showing its next run
-    boolean isFromBackup =
-        facts.restoredAt() != null
-            && job.startTime() != null
-            && job.startTime().isBefore(facts.restoredAt());
-    return isFromBackup || job.restored() || job.restartInDoubt() ? Sluid.NONE : job.sluid();
+    // a node that shows a restored job, or a crontab's after a crash, may be showing its next run
+    boolean isInDoubt =
+        job.restored()
+            || job.restartInDoubt()
+            || beganBefore(job, facts.restoredAt())
+            || (Cron.isOf(job) && beganBefore(job, facts.unsavedAt()));
+    return isInDoubt ? Sluid.NONE : job.sluid();
+  }
+
+  private static boolean beganBefore(Job job, Instant event) {
+    return event != null && job.startTime() != null && job.startTime().isBefore(event);
   }
 
   /** The run of a step that a node has listed. Before 25.11, slurmd sends garbage there. */

@@ -109,6 +109,15 @@ class FailedWideLaunchTest {
   }
 
   @Test
+  void anOldRequestIsNotConfirmedByAnotherJobsProlog() {
+    restart(CONTAIN);
+    giveUp(Sluid.NONE);
+    cluster.pass(200);
+    register(N1, PROLOG_FAILED, EXTERN_STEP);
+    assertEquals(JobState.RUNNING, job().state());
+  }
+
+  @Test
   void aLateRequestEndsNoRunWhosePrologIsSlow() {
     restart(CONTAIN);
     giveUp(Sluid.NONE);

@@ -9,10 +9,12 @@ import baton.controller.model.ClusterFacts;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.RunningStep;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.Sluid;
 import baton.controller.rules.node.EndedRun;
 import baton.protocol.message.Identity;
@@ -91,6 +93,15 @@ class EpilogFactsTest {
     ClusterFacts restored =
         cluster.state().facts().toBuilder().restoredAt(job.startTime().plusSeconds(1)).build();
     assertEquals(Sluid.NONE, EndedRun.of(restored, job));
+  }
+
+  @Test
+  void aCrontabsRunFromBeforeACrashIsNotNamed() {
+    ClusterFacts crashed =
+        cluster.state().facts().toBuilder().unsavedAt(job.startTime().plusSeconds(1)).build();
+    JobRequest line = job.request().toBuilder().bitFlags(RequestFlag.CRON_JOB.bit()).build();
+    assertEquals(job.sluid(), EndedRun.of(crashed, job));
+    assertEquals(Sluid.NONE, EndedRun.of(crashed, job.toBuilder().request(line).build()));
   }
 
   @Test
