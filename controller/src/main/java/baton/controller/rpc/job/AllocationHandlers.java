@@ -34,6 +34,7 @@ import baton.protocol.message.ReturnCode;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -177,12 +178,20 @@ public final class AllocationHandlers {
   }
 
   private Answer described(Request request, boolean asList) {
-    JobId jobId = ((JobAllocationInfoRequest) request.body()).jobId();
+    JobAllocationInfoRequest asked = (JobAllocationInfoRequest) request.body();
     ClusterState state = context.snapshots().current();
+    // srun 26.05 sends the task of --jobid=12_1 as the step
+    JobId jobId =
+        asList && asked.stepId() != NoVal.NO_VAL
+            ? state.arrays().task(asked.jobId(), asked.stepId()).orElse(asked.jobId())
+            : asked.jobId();
     Job job = state.jobs().get(jobId).orElse(null);
     SlurmError refusal = refusal(context.requester(request, state, 0), state, job);
     if (refusal != null) {
       return Answer.returnCode(refusal);
+    }
+    if (asList && HetGroups.isFollower(job)) {
+      return Answer.returnCode(SlurmError.ESLURM_NOT_HET_JOB_LEADER);
     }
     if (!asList) {
       return Answer.of(
@@ -212,7 +221,8 @@ public final class AllocationHandlers {
     if (job.state() == JobState.PENDING) {
       return SlurmError.ESLURM_JOB_PENDING;
     }
-    boolean holds = JobLifecycle.isActive(job);
+    // the other components may outlast their leader
+    boolean holds = HetGroups.of(state, job).stream().anyMatch(JobLifecycle::isActive);
     return holds ? null : SlurmError.ESLURM_ALREADY_DONE;
   }
 

@@ -124,11 +124,13 @@ public final class StepHandlers {
                 : Answer.returnCode(SlurmError.ESLURM_NOT_SUPPORTED));
   }
 
-  /** A task of an array may be named by its number in the array. */
+  /** A task may be named by its number in the array. One that does not exist names no job. */
   private static JobId jobId(ClusterState state, JobId asked, long arrayTaskId) {
-    return arrayTaskId == NoVal.NO_VAL
-        ? asked
-        : state.arrays().task(asked, arrayTaskId).orElse(asked);
+    if (arrayTaskId == NoVal.NO_VAL) {
+      return asked;
+    }
+    List<Job> records = new JobTarget(asked, Long.toString(arrayTaskId), false).records(state);
+    return records.isEmpty() ? JobTarget.NOBODY.jobId() : records.getFirst().id();
   }
 
   /** The answer is in the release in which the step's nodes are spoken to, as slurmctld's is. */
