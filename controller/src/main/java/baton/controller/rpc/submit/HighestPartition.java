@@ -4,6 +4,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.query.PartitionAnswers;
+import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.partition.PartitionLimits;
 import baton.protocol.message.JobDescription;
 import baton.protocol.type.NoVal;
@@ -38,6 +39,7 @@ final class HighestPartition implements JobSubmitPlugin {
   private static boolean meetsMemoryLimit(JobDescription job, Partition partition) {
     long memory = job.minMemory();
     return partition.maxMemoryMiB() == 0
+        || MemoryLimits.isUnlimited(partition.maxMemoryMiB())
         || memory == NoVal.NO_VAL64
         || ((memory & MemoryFlag.PER_CPU) != 0) != partition.maxMemoryPerCpu()
         || (memory & ~MemoryFlag.PER_CPU) <= partition.maxMemoryMiB();
