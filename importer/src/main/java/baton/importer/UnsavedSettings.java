@@ -62,7 +62,7 @@ final class UnsavedSettings {
   /** slurmctld tells lists in its own order and case. */
   private static List<String> words(String setting) {
     return Stream.of(setting.toLowerCase(Locale.ROOT).replaceFirst("=", ",").split(",", -1))
-        .filter(word -> !word.isEmpty() && !word.endsWith("pergpu=0")) // it does not tell of these
+        .filter(word -> !word.isEmpty())
         .sorted()
         .toList();
   }

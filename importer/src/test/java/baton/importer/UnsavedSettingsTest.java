@@ -30,14 +30,9 @@ class UnsavedSettingsTest {
 
   @Test
   void noLimitIsTheSameHoweverItIsSaid() {
-    Partition unlimited =
-        CONFIGURED.toBuilder().maxMemoryMiB(-1).jobDefaults("DefCpuPerGPU=0").build();
+    Partition unlimited = CONFIGURED.toBuilder().maxMemoryMiB(-1).build();
     Partition told =
-        unlimited.toBuilder()
-            .maxMemoryMiB(Long.MAX_VALUE)
-            .maxMemoryPerCpu(true)
-            .jobDefaults(null)
-            .build();
+        unlimited.toBuilder().maxMemoryMiB(Long.MAX_VALUE).maxMemoryPerCpu(true).build();
     ClusterConfig config = ClusterConfig.builder().partitions(List.of(unlimited)).build();
     assertEquals(
         List.of(), UnsavedSettings.of(ClusterState.builder().config(config).build().with(told)));
@@ -48,6 +43,19 @@ class UnsavedSettingsTest {
   void nothingPerCpuIsNamed() {
     String line = of(CONFIGURED.toBuilder().defaultMemoryPerCpu(true)).get(0);
     assertEquals("partition big has DefMemPerCPU=0", line.substring(0, line.indexOf(',')));
+  }
+
+  /** It turns the cluster's default off. */
+  @Test
+  void nothingPerGpuIsNamed() {
+    Partition plain = CONFIGURED.toBuilder().jobDefaults(null).build();
+    ClusterConfig config = ClusterConfig.builder().partitions(List.of(plain)).build();
+    Partition now = plain.toBuilder().jobDefaults("DefMemPerGPU=0").build();
+    assertEquals(
+        List.of("partition big has JobDefaults=DefMemPerGPU=0"),
+        UnsavedSettings.of(ClusterState.builder().config(config).build().with(now)).stream()
+            .map(line -> line.substring(0, line.indexOf(',')))
+            .toList());
   }
 
   @Test
