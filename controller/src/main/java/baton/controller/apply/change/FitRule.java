@@ -66,6 +66,9 @@ public enum FitRule implements FormatRule {
   /** DefMemPerCPU=0 gives a job no memory; it gave all of a node's, or the cluster's default. */
   DEFAULT_MEMORY_MAY_BE_NONE(Format.V5),
 
+  /** A default memory of UNLIMITED fits no node, and no plan may give a negative amount. */
+  MEMORY_IS_NEVER_NEGATIVE(Format.V5),
+
   /** Tasks count as asked for if a client names their number, not if it follows from others. */
   DERIVED_TASKS_ARE_NOT_GIVEN(Format.V5),
 

@@ -46,6 +46,10 @@ final class OversubscriptionGuard {
             .map(overlap -> overlap.obstacles(all, overlap.widest()))
             .orElse(all);
     Resources wanted = NodeResources.heldBy(share);
+    // a negative amount would fit any node, and add to its free memory
+    if (wanted.memoryMiB() < 0 && change.follows(FitRule.MEMORY_IS_NEVER_NEGATIVE)) {
+      return false;
+    }
     Resources amounts = wanted.withoutCores();
     List<BitString> shared = new ArrayList<>();
     for (Holding other : held) {

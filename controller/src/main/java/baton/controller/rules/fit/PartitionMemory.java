@@ -6,7 +6,9 @@ import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.tres.OriginalRequest;
+import baton.protocol.type.Behaviour;
 
 /**
  * What a job's memory comes to in the partition that is tried. That need not be the one that it was
@@ -15,6 +17,9 @@ import baton.controller.rules.tres.OriginalRequest;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, job_limits_check().
  */
 public final class PartitionMemory {
+  /** No node has so much, and its product with a job's CPUs does not overflow. */
+  private static final long TOO_MUCH_MIB = Integer.MAX_VALUE;
+
   private PartitionMemory() {}
 
   /** With the default memory there if it names none, and the CPUs that MaxMemPerCPU adds. */
@@ -55,17 +60,24 @@ public final class PartitionMemory {
 
   /**
    * The request with DefMemPerCPU or DefMemPerNode of the partition, else of the cluster.
-   * DefMemPerCPU=0 is a value, and means no memory (FitRule.DEFAULT_MEMORY_MAY_BE_NONE).
+   * DefMemPerCPU=0 is a value, and means no memory (FitRule.DEFAULT_MEMORY_MAY_BE_NONE). UNLIMITED
+   * is more than any node has (FitRule.MEMORY_IS_NEVER_NEGATIVE).
    */
   public static JobRequest defaultOf(ClusterState state, Partition partition, JobRequest request) {
     ClusterConfig config = state.config();
-    boolean mayBeNone = state.facts().format().atLeast(Format.V5);
+    boolean current = state.facts().format().atLeast(Format.V5);
     boolean own =
-        partition.defaultMemoryMiB() != 0 || (mayBeNone && partition.defaultMemoryPerCpu());
+        partition.defaultMemoryMiB() != 0
+            || (current
+                && partition.defaultMemoryPerCpu()
+                && !Behaviour.ZERO_MEMORY_PER_CPU_IS_NO_DEFAULT.in(EmulatedRelease.of(config)));
     long memoryMiB = own ? partition.defaultMemoryMiB() : config.defaultMemoryMiB();
     boolean perCpu =
-        (mayBeNone || memoryMiB != 0)
+        (current || memoryMiB != 0)
             && (own ? partition.defaultMemoryPerCpu() : config.defaultMemoryPerCpu());
+    if (current && Long.compareUnsigned(memoryMiB, TOO_MUCH_MIB) > 0) {
+      memoryMiB = TOO_MUCH_MIB;
+    }
     return memoryMiB == request.memoryMiB() && perCpu == request.memoryPerCpu()
         ? request
         : request.toBuilder().memoryMiB(memoryMiB).memoryPerCpu(perCpu).build();

@@ -2,6 +2,7 @@ package baton.controller.rules.gres;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -16,6 +17,7 @@ import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * CPUs and memory that come with GPUs where a job does not say: DefCpuPerGPU and DefMemPerGPU of
@@ -110,7 +112,8 @@ public final class GpuDefaults {
 
   /** Memory that a job asks for by its GPUs; {@code otherwise} if it does not. */
   public static long memoryAsked(
-      ClusterConfig config, Partition partition, JobRequest request, long otherwise) {
+      ClusterState state, Partition partition, JobRequest request, long otherwise) {
+    ClusterConfig config = state.config();
     GresRequest gres = GresRequest.of(request);
     if (gres.isNone() || RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags())) {
       return otherwise;
@@ -123,8 +126,13 @@ public final class GpuDefaults {
       return sum > 0 ? sum : otherwise;
     }
     long each = value(config, partition, MEMORY, Settings.DEF_MEM_PER_GPU_MIB);
+    // a partition's 0 counts too, although the job then gets the default of its CPUs or nodes
+    // (FitRule.DEFAULT_MEMORY_MAY_BE_NONE)
+    boolean counts =
+        each > 0
+            || (own(partition, MEMORY).isPresent() && state.facts().format().atLeast(Format.V5));
     return gres.needs().stream()
-        .filter(need -> each > 0 && GresKind.isGpu(need.kind().name()))
+        .filter(need -> counts && GresKind.isGpu(need.kind().name()))
         .findFirst()
         .map(need -> each * need.total(request))
         .orElse(otherwise);
@@ -132,13 +140,17 @@ public final class GpuDefaults {
 
   private static long value(
       ClusterConfig config, Partition partition, int type, Setting<Long> ofCluster) {
+    return own(partition, type).orElseGet(() -> ofCluster.in(config));
+  }
+
+  private static OptionalLong own(Partition partition, int type) {
     String own = partition == null ? null : partition.jobDefaults();
     for (JobDefaults.Item item :
         own == null ? List.<JobDefaults.Item>of() : JobDefaults.parse(own).orElse(List.of())) {
       if (item.type() == type) {
-        return item.value();
+        return OptionalLong.of(item.value());
       }
     }
-    return ofCluster.in(config);
+    return OptionalLong.empty();
   }
 }

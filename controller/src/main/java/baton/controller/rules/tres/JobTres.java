@@ -49,7 +49,7 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
     }
     long count = perCpu ? cpus : nodes;
     long usual = each == NoVal.NO_VAL64 ? 0 : each * count;
-    long memory = GpuDefaults.memoryAsked(state.config(), partition, request, usual);
+    long memory = GpuDefaults.memoryAsked(state, partition, request, usual);
     return billed(
         state,
         partition,

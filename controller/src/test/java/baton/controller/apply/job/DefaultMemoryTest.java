@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
@@ -20,6 +21,7 @@ import baton.controller.model.flag.LiftedLimit;
 import baton.controller.query.AllocationAnswers;
 import baton.controller.query.JobView;
 import baton.controller.query.Requester;
+import baton.controller.rules.gres.GpuDefaults;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -95,6 +97,7 @@ final class DefaultMemoryTest {
     cluster.configure(config ->
         config
             .partitions(List.of(big))
+            .release("24.11")
             .defaultMemoryMiB(ofPartition ? 50 : 0)
             .defaultMemoryPerCpu(true));
     cluster.accepted(job(BIG).memoryMiB(10));
@@ -103,6 +106,49 @@ final class DefaultMemoryTest {
     JobId all = cluster.accepted(job(BIG).memoryMiB(0).memoryPerCpu(true));
     cluster.schedule();
     assertEquals(List.of(), cluster.job(all).allocation());
+  }
+
+  @Test
+  void inLaterReleasesNoMemoryPerCpuIsTheClustersDefault() {
+    cluster.configure(config ->
+        config
+            .partitions(List.of(partition(BIG, "n2", 0)))
+            .release("25.05")
+            .defaultMemoryMiB(50)
+            .defaultMemoryPerCpu(true));
+    assertStartsInBigWith(50, cluster.accepted(job(BIG)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24.11, DefMemPerGPU=0, 200",
+    "26.05, DefMemPerGPU=0, 0",
+    "26.05, DefCpuPerGPU=0, 200"
+  })
+  void laterReleasesCountNoMemoryPerGpuAsAskedFor(String release, String defaults, long memoryMiB) {
+    cluster.configure(config -> config.release(release));
+    Partition big = partition(BIG, "n2", 200).toBuilder().jobDefaults(defaults).build();
+    JobRequest request = job(BIG).tresPerJob("gres/gpu:1").build();
+    assertEquals(memoryMiB, GpuDefaults.memoryAsked(cluster.state(), big, request, 200));
+  }
+
+  /** UNLIMITED is -1 from slurm.conf, and the largest long from scontrol or a takeover. */
+  @ParameterizedTest
+  @CsvSource({
+    "-1, false, 0",
+    "-1, true, 0",
+    "-1, true, 100",
+    "9223372036854775807, true, 0",
+    "9223372036854775807, true, 100"
+  })
+  void anUnlimitedDefaultFitsNoNode(long memoryMiB, boolean perCpu, long maxPerCpu) {
+    JobId queued = cluster.accepted(job(BIG).cpusPerTask(2).minCpusPerNode(2).minCpus(2));
+    Partition big = partition(BIG, "n2", memoryMiB).toBuilder().defaultMemoryPerCpu(perCpu).build();
+    cluster.configure(
+        config -> config.partitions(List.of(big)).maxMemoryMiB(maxPerCpu).maxMemoryPerCpu(true));
+    assertFalse(cluster.submit(job(BIG).build()) instanceof Reply.JobAccepted);
+    assertStartsInBigWith(70, cluster.accepted(job(BIG).memoryMiB(70)));
+    assertEquals(List.of(), cluster.job(queued).allocation());
   }
 
   /** Each node has memory for three of its four CPUs; two nodes together are of no use. */

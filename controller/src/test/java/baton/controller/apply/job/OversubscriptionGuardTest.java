@@ -93,6 +93,11 @@ final class OversubscriptionGuardTest {
   }
 
   @Test
+  void negativeMemoryIsNotGiven() {
+    assertEquals(JobState.PENDING, start(0, 0, -1, OversubscriptionGuardTest::cores));
+  }
+
+  @Test
   void aJobThatWantsTheNodeForItselfHasIt() {
     assertEquals(JobState.RUNNING, start(0, 0, 100, OversubscriptionGuardTest::cores));
     assertEquals(JobState.PENDING, start(1, 3, 100, OversubscriptionGuardTest::wholeNode));

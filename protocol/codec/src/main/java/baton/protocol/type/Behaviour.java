@@ -79,6 +79,8 @@ public enum Behaviour {
   SCRIPT_KEYS_ADD_UP(V24_05),
   /** PrologFlags=DeferBatch implies Alloc; before, it has no effect alone. */
   DEFER_BATCH_IMPLIES_ALLOC(V26_05),
+  /** GANG in the PreemptMode of a PartitionName line is ignored (read_config.c). */
+  PARTITION_LINES_IGNORE_GANG(V24_11),
 
   /** SelectTypeParameters of words that say nothing are as good as none. */
   EMPTY_SELECT_PARAMETERS_ARE_NONE(V22_05, V23_11),
@@ -941,6 +943,8 @@ public enum Behaviour {
   GPUS_RAISE_CPUS(V24_05),
   /** DefMemPerGPU counts in what a job asks for. */
   GPUS_RAISE_MEMORY_ASKED(V25_05),
+  /** A partition's DefMemPerCPU=0 leaves the cluster's default in force (job_mgr.c). */
+  ZERO_MEMORY_PER_CPU_IS_NO_DEFAULT(V25_05),
   /** CPUs for each GPU are not taken without a GPU. */
   CPUS_NEED_GPUS(V23_02),
   /** A step may not ask for devices that its job did not ask for by that name, nor for more. */
