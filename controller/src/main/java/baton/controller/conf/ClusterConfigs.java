@@ -221,7 +221,7 @@ public final class ClusterConfigs {
         : given;
   }
 
-  /** Numeric keys may be typed as UNLIMITED or 4k, and a Setting reads digits alone. */
+  /** Numeric keys may be typed as UNLIMITED, 4k or in octal, and a Setting reads only decimals. */
   private String inDecimal(String key, String text) {
     boolean isNumeric =
         ConfKeys.get()
@@ -230,7 +230,8 @@ public final class ClusterConfigs {
             .filter(NUMERIC::contains)
             .isPresent();
     // an unlimited ResvOverRun is a year, not 65,535 minutes
-    return isNumeric && !text.matches("[0-9]*") && !key.equals(Settings.RESV_OVER_RUN.name())
+    boolean isWord = !text.matches("[0-9]*") && !key.equals(Settings.RESV_OVER_RUN.name());
+    return isNumeric && (isWord || text.matches("0[0-7]+"))
         ? Long.toUnsignedString(number(key))
         : text;
   }

@@ -11,6 +11,7 @@ import baton.controller.conf.value.PreemptModes;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Licenses;
+import baton.controller.rules.setting.ConfTime;
 import baton.controller.rules.setting.JobSubmitType;
 import baton.protocol.conf.ConfProblems;
 import baton.protocol.type.Behaviour;
@@ -79,6 +80,19 @@ final class ConfChecks {
                 + name.trim()
                 + ", so its rules do not apply; rewrite them in job_submit.lua");
       }
+    }
+  }
+
+  /** Only a warning: Baton 0.2.0 accepted such a file, and an upgraded controller must start. */
+  void preemptExemptTime() {
+    String text = values.set("PreemptExemptTime");
+    if (text != null && ConfTime.seconds(text) == NoVal.NO_VAL) {
+      problems.warning(
+          table.setting("PreemptExemptTime").line(),
+          "PreemptExemptTime="
+              + text
+              + " is not a valid time (minutes, h:m:s or days-hours), so it protects no job;"
+              + " slurmctld refuses this file");
     }
   }
 
@@ -224,6 +238,13 @@ final class ConfChecks {
       return new SlurmUser(name, Uid.of(NoVal.NO_VAL));
     }
     return new SlurmUser(name, Uid.of(uid.getAsLong()));
+  }
+
+  MemoryLimit defaultMemory() {
+    MemoryLimit memory = memory("DefMemPerNode", "DefMemPerCPU");
+    String key = memory.perCpu() ? "DefMemPerCPU" : "DefMemPerNode";
+    memory.faultAsDefault().ifPresent(fault -> problems.warning(table.setting(key).line(), fault));
+    return memory;
   }
 
   MemoryLimit memory(String perNode, String perCpu) {

@@ -84,12 +84,13 @@ public final class SlurmConf {
     this.jobIds = checks.jobIds();
     this.minJobAgeSeconds = checks.minJobAgeSeconds();
     this.treeWidth = checks.treeWidth();
-    this.defaultMemory = checks.memory("DefMemPerNode", "DefMemPerCPU");
+    this.defaultMemory = checks.defaultMemory();
     this.maxMemory = checks.memory("MaxMemPerNode", "MaxMemPerCPU");
     this.selectTypeParameters = Set.copyOf(checks.selectTypeParameters());
     this.prologFlags = Set.copyOf(checks.prologFlags());
     this.enforcePartLimits = checks.enforcePartLimits();
     this.preemptMode = checks.preemptMode();
+    checks.preemptExemptTime();
     checks.licenses();
     checks.jobSubmitPlugins();
     TopologyFiles topology = new TopologyFiles(file, release, values, problems);

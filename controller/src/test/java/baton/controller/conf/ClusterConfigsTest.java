@@ -1,6 +1,7 @@
 package baton.controller.conf;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterConfigsTest {
   private static final String MINIMAL =
@@ -104,6 +107,14 @@ class ClusterConfigsTest {
         "DefCpuPerGPU=2,DefMemPerGPU=300", config(WITH_GPUS).partitions().get(0).jobDefaults());
   }
 
+  /** Zero turns the cluster's default off, so it differs from a missing key. */
+  @Test
+  void defaultsOfJobsWithGpusMayBeZero() {
+    ClusterConfig config = config(MINIMAL + "PartitionName=q DefCpuPerGPU=0 DefMemPerGPU=0\n");
+    assertNull(config.partitions().get(0).jobDefaults());
+    assertEquals("DefCpuPerGPU=0,DefMemPerGPU=0", config.partitions().get(1).jobDefaults());
+  }
+
   private static final String IN_A_CLOUD =
       WITH_GPUS + "GresTypes=gpu\nNodeName=c[1-2] CPUs=8 Gres=gpu:3 State=CLOUD\n";
 
@@ -170,6 +181,30 @@ class ClusterConfigsTest {
     assertTrue(PowerSettings.RESUME_TIMEOUT_IS_INFINITE.in(config));
     assertEquals(4096, Settings.DEF_MEM_PER_GPU_MIB.in(config));
     assertEquals(365, Settings.RESV_OVER_RUN.in(config).toDays());
+  }
+
+  @Test
+  void aLeadingZeroMeansOctal() {
+    ClusterConfig config = config(MINIMAL + "ResumeTimeout=0600\nResvOverRun=010\n");
+
+    assertEquals(384, PowerSettings.RESUME_TIMEOUT_SECONDS.in(config));
+    assertEquals(8, Settings.RESV_OVER_RUN.in(config).toMinutes());
+  }
+
+  /** Baton 0.2.0 accepted these lines, so they must not keep a controller from starting. */
+  @ParameterizedTest
+  @CsvSource({
+    "PreemptExemptTime=2h, PreemptExemptTime=2h is not a valid time",
+    "DefMemPerNode=UNLIMITED, DefMemPerNode=UNLIMITED is more than any node has",
+    "DefMemPerCPU=INFINITE, DefMemPerCPU=UNLIMITED is more than any node has",
+    "PartitionName=q DefMemPerNode=UNLIMITED, DefMemPerNode=UNLIMITED is more than any node has"
+  })
+  void aUselessValueGetsAWarning(String line, String warning) {
+    ConfOutcome outcome = SampleConf.load(directory, MINIMAL + line + "\n");
+
+    assertInstanceOf(ConfOutcome.Loaded.class, outcome);
+    String problems = String.join("\n", SampleConf.problems(directory, outcome));
+    assertTrue(problems.startsWith("slurm.conf:6: warning: " + warning), problems);
   }
 
   @Test

@@ -51,8 +51,8 @@ import java.util.List;
  * @param alternate Alternate; may be null
  * @param qos QOS; may be null
  * @param tresBillingWeights TRESBillingWeights; may be null
- * @param defCpuPerGpu DefCPUPerGPU, 0 if not set
- * @param defMemPerGpu DefMemPerGPU, 0 if not set
+ * @param defCpuPerGpu DefCPUPerGPU, NO_VAL64: the cluster's; 0 turns that off
+ * @param defMemPerGpu DefMemPerGPU, NO_VAL64: the cluster's; 0 turns that off
  * @param topology Topology; may be null
  * @param cpuBind CpuBind as written; may be null
  */
@@ -118,10 +118,10 @@ public record PartitionLine(
   /** As scontrol writes them; null for none. */
   public String jobDefaults() {
     List<String> items = new ArrayList<>();
-    if (defCpuPerGpu > 0) {
+    if (defCpuPerGpu >= 0) {
       items.add("DefCpuPerGPU=" + defCpuPerGpu);
     }
-    if (defMemPerGpu > 0) {
+    if (defMemPerGpu >= 0) {
       items.add("DefMemPerGPU=" + defMemPerGpu);
     }
     return items.isEmpty() ? null : String.join(",", items);

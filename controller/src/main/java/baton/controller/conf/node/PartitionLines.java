@@ -3,10 +3,12 @@ package baton.controller.conf.node;
 import baton.controller.conf.text.ConfEntry;
 import baton.controller.conf.value.MemoryLimit;
 import baton.controller.conf.value.PreemptModes;
+import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.setting.ConfTime;
 import baton.protocol.conf.ConfLine;
 import baton.protocol.conf.ConfProblems;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.ArrayList;
@@ -90,7 +92,7 @@ final class PartitionLines {
         entry.flag("LLN"),
         exclusive.user(),
         exclusive.topology(),
-        entry.flag("PowerDownOnIdle"),
+        entry.ownNumber("PowerDownOnIdle", 0) != 0,
         maxTime,
         defaultTime(entry, maxTime),
         entry.number("MinNodes", 0),
@@ -98,7 +100,7 @@ final class PartitionLines {
         entry.number("MaxCPUsPerNode", NoVal.INFINITE),
         entry.number("MaxCPUsPerSocket", NoVal.INFINITE),
         exclusive.share(),
-        memory(entry, "DefMemPerNode", "DefMemPerCPU"),
+        defaultMemory(entry),
         memory(entry, "MaxMemPerNode", "MaxMemPerCPU"),
         priority >= 0 ? priority : (int) entry.number("PriorityJobFactor", 1),
         priority >= 0 ? priority : (int) entry.number("PriorityTier", 1),
@@ -118,8 +120,8 @@ final class PartitionLines {
         entry.text("Alternate"),
         entry.text("QOS"),
         entry.text("TRESBillingWeights"),
-        entry.number("DefCPUPerGPU", 0),
-        entry.number("DefMemPerGPU", 0),
+        entry.number("DefCPUPerGPU", NoVal.NO_VAL64),
+        entry.number("DefMemPerGPU", NoVal.NO_VAL64),
         entry.text("Topology"),
         entry.text("CpuBind"));
   }
@@ -186,6 +188,12 @@ final class PartitionLines {
     return new PartitionLine.Share(1, false);
   }
 
+  private MemoryLimit defaultMemory(ConfEntry entry) {
+    MemoryLimit memory = memory(entry, "DefMemPerNode", "DefMemPerCPU");
+    memory.faultAsDefault().ifPresent(fault -> problems.warning(entry.line(), fault));
+    return memory;
+  }
+
   private MemoryLimit memory(ConfEntry entry, String perNode, String perCpu) {
     if (entry.has(perNode) && entry.has(perCpu)) {
       problems.warning(entry.line(), perCpu + " is ignored, as " + perNode + " is set");
@@ -221,6 +229,9 @@ final class PartitionLines {
     if (mode == NoVal.NO_VAL16) {
       problems.error(
           entry.line(), "PreemptMode=" + text + " must be one of OFF, CANCEL, REQUEUE, SUSPEND");
+    } else if (PreemptFlag.GANG.isIn(mode) && Behaviour.PARTITION_LINES_IGNORE_GANG.in(release)) {
+      problems.warning(entry.line(), "GANG is ignored in the PreemptMode of a partition");
+      return mode & ~PreemptFlag.GANG.bit();
     }
     return mode;
   }

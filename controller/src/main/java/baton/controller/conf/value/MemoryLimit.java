@@ -1,6 +1,8 @@
 package baton.controller.conf.value;
 
 import baton.controller.model.flag.MemoryFlag;
+import baton.protocol.type.NoVal;
+import java.util.Optional;
 
 /**
  * An amount of memory for each node or for each CPU of a job.
@@ -12,6 +14,16 @@ public record MemoryLimit(long mebibytes, boolean perCpu) {
 
   /** No limit. */
   public static final MemoryLimit NONE = new MemoryLimit(0, false);
+
+  /** scontrol shows a missing default as UNLIMITED, so sites copy that word into slurm.conf. */
+  public Optional<String> faultAsDefault() {
+    return mebibytes == NoVal.INFINITE64
+        ? Optional.of(
+            (perCpu ? "DefMemPerCPU" : "DefMemPerNode")
+                + "=UNLIMITED is more than any node has, so jobs that ask for no memory are"
+                + " refused; remove it")
+        : Optional.empty();
+  }
 
   /** As on the wire: the top bit stands for {@code perCpu}. */
   public long bits() {

@@ -3,12 +3,16 @@ package baton.controller.conf.node;
 import static baton.controller.conf.SampleConf.loaded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.conf.ConfOutcome;
+import baton.controller.conf.SampleConf;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.value.MemoryLimit;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,6 +34,32 @@ class PartitionLinesTest {
   private PartitionLine partition(String lines) {
     List<PartitionLine> partitions = loaded(directory, NODES + lines + "\n").partitions();
     return partitions.getLast();
+  }
+
+  private List<PartitionLine> partitions(Release release, String lines) {
+    Path file = SampleConf.write(directory, "slurm.conf", NODES + lines + "\n");
+    ConfOutcome outcome = SlurmConf.load(file, release, SampleConf.HOST);
+    return assertInstanceOf(ConfOutcome.Loaded.class, outcome).conf().partitions();
+  }
+
+  @Test
+  void powerDownOnIdleIsNotInherited() {
+    String lines =
+        """
+        PartitionName=DEFAULT PowerDownOnIdle=YES
+        PartitionName=p
+        PartitionName=q PowerDownOnIdle=YES
+        """;
+    assertEquals(
+        List.of(false, true),
+        partitions(Release.V24_11, lines).stream().map(PartitionLine::powerDownOnIdle).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V24_05, 'OFF,GANG', 0x8000", "V24_11, 'OFF,GANG', 0", "V26_05, 'SUSPEND,GANG', 1"})
+  void laterReleasesIgnoreGang(Release release, String mode, String bits) {
+    PartitionLine p = partitions(release, "PartitionName=p PreemptMode=" + mode).getFirst();
+    assertEquals(Integer.decode(bits), p.preemptMode());
   }
 
   @Test
