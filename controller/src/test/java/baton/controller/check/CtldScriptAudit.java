@@ -126,7 +126,8 @@ public final class CtldScriptAudit {
     Run run = runs.get(id);
     return run != null
         && run.failedByProlog
-        && !(run.job.request().batch() && run.job.request().requeue());
+        && !(run.job.request().batch()
+            && together(run).allMatch(one -> one.job.request().requeue()));
   }
 
   /** A controller sends a script. */

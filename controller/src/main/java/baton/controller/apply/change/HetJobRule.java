@@ -42,6 +42,9 @@ public enum HetJobRule implements FormatRule {
   /** A component with --no-kill may lose its first node, and outlives another's node failure. */
   NO_KILL_SPARES_COMPONENTS(Format.V5),
 
+  /** --no-requeue of any component holds for the whole job; before, only the leader's did. */
+  ANY_COMPONENT_FORBIDS_REQUEUES(Format.V5),
+
   /** SchedulerParameters=whole_hetjob is honoured. */
   WHOLE_HETJOB_IS_HONOURED(Format.V5);
 

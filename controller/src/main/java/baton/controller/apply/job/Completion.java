@@ -6,6 +6,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.RequeueOption;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.health.Draining;
@@ -139,7 +140,9 @@ public final class Completion {
     }
     if (command.returnCode() != 0) {
       Draining.drain(change, command.node(), "Epilog error");
-      if (ExpeditedRequeue.followsExit(job) && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
+      if (ExpeditedRequeue.followsExit(job)
+          && RequeueOption.allows(change, job)
+          && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
         change.put(ExpeditedRequeue.begun(job).toBuilder());
         job = change.job(job.id());
       }
@@ -165,7 +168,9 @@ public final class Completion {
       // The fenced attempt did run: from here on this is a requeue, if the job allows one.
       Job.Builder ran = job.toBuilder().launchState(LaunchState.ENDED);
       change.put(
-          job.request().requeue() ? ran : Transitions.bring(change, ran, JobState.NODE_FAIL));
+          RequeueOption.allows(change, job)
+              ? ran
+              : Transitions.bring(change, ran, JobState.NODE_FAIL));
       return Reply.ACCEPTED;
     }
     if (JobLifecycle.isPending(job) && !job.request().batch()) {

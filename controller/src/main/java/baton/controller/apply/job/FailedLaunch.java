@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.RequeueOption;
 import baton.controller.command.RequeueJob;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
@@ -291,7 +292,7 @@ public final class FailedLaunch {
     boolean requeues =
         change.follows(LaunchRule.EARLY_PROLOG_FAILURES_HOLD_JOBS)
             && JobLaunch.hasPrologAtAllocation(change)
-            && (job.request().requeue() || isForced(change));
+            && (RequeueOption.allows(change, job) || isForced(change));
     if (requeues) {
       giveUp(change, job, false);
     }
@@ -305,7 +306,7 @@ public final class FailedLaunch {
   }
 
   private static void giveUp(Change change, Job job, boolean withoutEnvironment) {
-    if (!job.request().requeue() && !isForced(change)) {
+    if (!RequeueOption.allows(change, job) && !isForced(change)) {
       JobEnd.end(change, job, JobState.CANCELLED, EffectKind.TERMINATE_JOB);
       return;
     }

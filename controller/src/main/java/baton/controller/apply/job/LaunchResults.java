@@ -6,6 +6,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.RequeueOption;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.outage.LostCompletions;
 import baton.controller.command.BatchLaunchAnswered;
@@ -163,7 +164,7 @@ public final class LaunchResults {
 
   /** The node will not run the script: requeue held if its prolog failed, else the job fails. */
   private static void launchFailed(Change change, Job job, long code) {
-    if (code == SlurmError.ESLURMD_PROLOG_FAILED.number() && job.request().requeue()) {
+    if (code == SlurmError.ESLURMD_PROLOG_FAILED.number() && RequeueOption.allows(change, job)) {
       Job held =
           job.toBuilder()
               .restartCount(NextRun.nextCount(change, job))

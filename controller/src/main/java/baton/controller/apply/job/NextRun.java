@@ -7,6 +7,7 @@ import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.PriorityRule;
+import baton.controller.apply.change.RequeueOption;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.model.ClusterConfig;
@@ -214,7 +215,7 @@ public final class NextRun {
     boolean again = expedited || isListed(change.config().requeueExit(), job);
     boolean held = !again && isListed(change.config().requeueExitHold(), job);
     boolean forbidden =
-        !job.request().requeue()
+        !RequeueOption.allows(change, job)
             && change.follows(JobRule.EXIT_CODES_HEED_NO_REQUEUE)
             && Behaviour.NO_REQUEUE_OUTRANKS_EXIT_CODES.in(EmulatedRelease.of(change.config()));
     if (!ended || forbidden || (!again && !held) || isOfCancelledArray(change, job)) {

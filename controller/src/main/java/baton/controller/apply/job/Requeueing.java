@@ -5,6 +5,7 @@ import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.RequeueOption;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.notice.MailOfV1;
@@ -251,7 +252,7 @@ public final class Requeueing {
         && leader != null
         && JobLifecycle.isActive(leader)
         && (leader.mayBeUnsent() || UnsavedWork.isUnconfirmed(change, leader))
-        && !leader.request().requeue()
+        && !RequeueOption.allows(change, leader)
         && isSilent(change.node(leader.batchHost()))
         && UnsavedWork.holdIfUnsent(
             change, leader.toBuilder().mayBeUnsent(true).failedNode(failed).build());
@@ -316,7 +317,9 @@ public final class Requeueing {
         isOfUnansweredLaunch(change, job, command)
             && isOfBatchHost(change, job)
             && change.follows(JobRule.UNANSWERED_LAUNCHES_ARE_OVER);
-    if (!job.request().requeue() && !neverRan && !(ofNode && FailedLaunch.isForced(change))) {
+    if (!RequeueOption.allows(change, job)
+        && !neverRan
+        && !(ofNode && FailedLaunch.isForced(change))) {
       return SlurmError.ESLURM_DISABLED;
     }
     if (!job.request().batch()) {

@@ -2,6 +2,7 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.LaunchRule;
+import baton.controller.apply.change.RequeueOption;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
@@ -27,7 +28,7 @@ final class InterruptedLaunches {
         said.node(),
         job -> {
           if (!UnsavedWork.isUnconfirmed(change, job)
-              || job.request().requeue()
+              || RequeueOption.allows(change, job)
               || !said.node().equals(job.batchHost())) {
             return;
           }

@@ -7,6 +7,7 @@ import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
+import baton.controller.apply.change.RequeueOption;
 import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.Resizing;
@@ -46,8 +47,8 @@ public final class NodeFailure {
   private NodeFailure() {}
 
   /** A component of a heterogeneous job goes back into the queue with its leader alone. */
-  static boolean mayRequeue(Job job) {
-    return HetGroups.hasScript(job) && job.request().requeue();
+  static boolean mayRequeue(Change change, Job job) {
+    return HetGroups.hasScript(job) && RequeueOption.allows(change, job);
   }
 
   /** A job whose node does not boot has not begun, so a site may overrule its --no-requeue. */
@@ -160,7 +161,7 @@ public final class NodeFailure {
 
   private static boolean canEndScriptOf(Change change, Job job) {
     return change.follows(ClusterRule.REMOVED_NODES_REQUEUE)
-        && mayRequeue(job)
+        && mayRequeue(change, job)
         && change.order().indexOf(job.batchHost()) >= 0;
   }
 
@@ -253,7 +254,7 @@ public final class NodeFailure {
       fail(change, job, name, false);
     } else if (!Requeueing.holdIfLaunchIsUnanswered(change, job, name)) {
       boolean must = mustRequeue(change, job, name);
-      failWhole(change, job, name, must ? HetGroups::hasScript : NodeFailure::mayRequeue);
+      failWhole(change, job, name, must ? HetGroups::hasScript : any -> mayRequeue(change, any));
     }
   }
 }

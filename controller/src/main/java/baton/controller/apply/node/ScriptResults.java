@@ -3,6 +3,7 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.RequeueOption;
 import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.JobLaunch;
@@ -60,7 +61,7 @@ public final class ScriptResults {
     // a heterogeneous job starts again, or ends, as a whole
     Job leader = told && HetGroups.isComponent(prepared) ? change.job(prepared.hetJobId()) : null;
     Job job = leader != null && hasNodes(change, leader) ? leader : prepared;
-    if (job.request().batch() && job.request().requeue()) {
+    if (job.request().batch() && RequeueOption.allows(change, job)) {
       Requeueing.afterFailedProlog(change, job);
       return;
     }

@@ -53,7 +53,8 @@ final class UnannouncedReboot {
     if ((lostTasks || lostContainer)
         && !Resizing.survives(change, job, said.node())
         && !NodeFailure.failsAlone(change, job)
-        && HetGroups.withOthers(change.state(), job).stream().anyMatch(NodeFailure::mayRequeue)) {
+        && HetGroups.withOthers(change.state(), job).stream()
+            .anyMatch(one -> NodeFailure.mayRequeue(change, one))) {
       NodeFailure.take(change, job.id(), said.node());
       return;
     }

@@ -12,6 +12,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.UnseenScript;
 import java.time.Duration;
 import java.time.Instant;
@@ -167,7 +168,7 @@ final class LaunchRecovery {
    * node has restarted, and so may have lost the script.
    */
   private boolean mayGiveUp(ClusterState state, Launch launch, long now) {
-    if (state.jobs().require(launch.jobId).request().requeue()) {
+    if (HetGroups.mayRequeue(state, state.jobs().require(launch.jobId))) {
       return true;
     }
     Inquiry inquiry = launch.inquiry;

@@ -65,6 +65,14 @@ public final class HetGroups {
     return leader == null ? List.of(job) : of(state, leader);
   }
 
+  /**
+   * True if neither the job nor another of its components has --no-requeue. slurmctld leaves such a
+   * component out of a requeue, and the others cannot start without it.
+   */
+  public static boolean mayRequeue(ClusterState state, Job job) {
+    return withOthers(state, job).stream().allMatch(one -> one.request().requeue());
+  }
+
   /** All components but the leader, in the order of their ids. */
   public static List<Job> components(ClusterState state, Job leader) {
     return of(state, leader).stream()

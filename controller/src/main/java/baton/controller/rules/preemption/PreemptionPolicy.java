@@ -103,8 +103,8 @@ public final class PreemptionPolicy {
   /** True if preemption requeues a job, instead of ending or suspending it. */
   public boolean requeues(Job victim) {
     return modeOf(victim) == PreemptMode.REQUEUE
-        && HetGroups.withOthers(state, victim).stream()
-            .allMatch(job -> job.request().batch() && job.request().requeue());
+        && victim.request().batch()
+        && HetGroups.mayRequeue(state, victim);
   }
 
   /**
