@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
@@ -129,6 +130,16 @@ class HetRequeueTest {
       }
     }
     assertBoth(JobState.PENDING);
+  }
+
+  @Test
+  void aNodeThatTheLeaderCouldSpareIsNotTheCauseOfALaterRequeue() {
+    start(Fixture.batch().minNodes(2).minCpus(2).killOnNodeFail(false), Fixture.batch());
+    NodeName spare = cluster.job(leader).allocation().getFirst().nodes().getLast().node();
+    cluster.setNode(spare, NodeState.DOWN.value());
+    assertBoth(JobState.RUNNING);
+    requeue();
+    assertNull(cluster.job(second).failedNode());
   }
 
   private void start(JobRequest.Builder first, JobRequest.Builder later) {

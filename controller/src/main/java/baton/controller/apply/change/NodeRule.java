@@ -184,6 +184,9 @@ public enum NodeRule implements FormatRule {
   /** An order to reboot is repeated only if it may be lost, and its node has the old boot time. */
   REBOOTS_ARE_SENT_ONCE(Format.V5),
 
+  /** A node that a --no-kill job can spare is not its FailedNode; it was blamed for a later end. */
+  SPARED_NODES_ARE_NOT_BLAMED(Format.V5),
+
   /** A job's --reboot reboots its nodes; it had no effect. */
   JOBS_MAY_ASK_FOR_REBOOTS(Format.V5),
 

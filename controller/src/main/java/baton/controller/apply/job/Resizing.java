@@ -89,7 +89,10 @@ public final class Resizing {
 
   /** Nodes failed under a job that goes on without them. */
   public static void lost(Change change, Job job, List<NodeName> nodes) {
-    Job.Builder next = job.toBuilder().failedNode(nodes.getLast());
+    Job.Builder next = job.toBuilder();
+    if (!change.follows(NodeRule.SPARED_NODES_ARE_NOT_BLAMED)) {
+      next.failedNode(nodes.getLast());
+    }
     giveBack(change, job, nodes, true, next);
     change.put(next);
   }

@@ -226,7 +226,7 @@ final class NodeMessages {
         || LaunchLifecycle.hasLostScript(job)) {
       return job.state();
     }
-    // A job that survived the failure with --no-kill no longer has that node.
+    // Before format 5, a --no-kill job also named a node that it had spared, and no longer has.
     boolean endedByNode =
         HetGroups.isComponent(job)
             || job.allocation().stream()

@@ -78,7 +78,7 @@ class ResizingTest {
     down("n2");
     assertEquals(JobState.RUNNING, cluster.job(id).state());
     assertEquals(List.of("n1", "n3"), nodes(id));
-    assertEquals(NodeName.of("n2"), cluster.job(id).failedNode());
+    assertNull(cluster.job(id).failedNode());
     StateAudit.check(cluster.state());
     down("n1");
     assertEquals(JobState.PENDING, cluster.job(id).state(), "not without its batch host");
