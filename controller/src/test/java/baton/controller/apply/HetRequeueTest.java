@@ -10,6 +10,7 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ScriptEnded;
+import baton.controller.command.SignalJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
@@ -140,6 +141,29 @@ class HetRequeueTest {
     assertBoth(JobState.RUNNING);
     requeue();
     assertNull(cluster.job(second).failedNode());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anExitCodeUndoesNoCancellation(boolean isAfterTheExit) {
+    cluster.configure(config -> config.requeueExit(Longs.of(3)));
+    run(true, true);
+    if (!isAfterTheExit) {
+      cancel(second);
+    }
+    exit(SlurmError.SLURM_SUCCESS);
+    cleanUp(second);
+    if (isAfterTheExit) {
+      cancel(leader);
+    }
+    cleanUp(leader);
+    assertEquals(JobState.FAILED, cluster.job(leader).state());
+    assertEquals(JobState.CANCELLED, cluster.job(second).state());
+  }
+
+  private void cancel(JobId id) {
+    SignalJob.Builder kill = SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE);
+    assertEquals(Reply.ACCEPTED, cluster.apply(kill.jobId(id).signal(9).build()).reply());
   }
 
   private void start(JobRequest.Builder first, JobRequest.Builder later) {

@@ -45,6 +45,9 @@ public enum HetJobRule implements FormatRule {
   /** --no-requeue of any component holds for the whole job; before, only the leader's did. */
   ANY_COMPONENT_FORBIDS_REQUEUES(Format.V5),
 
+  /** An exit code requeues no component if one is cancelled; that undid the cancellation. */
+  CANCELLED_COMPONENTS_OUTRANK_EXIT_CODES(Format.V5),
+
   /** SchedulerParameters=whole_hetjob is honoured. */
   WHOLE_HETJOB_IS_HONOURED(Format.V5);
 

@@ -5,6 +5,7 @@ import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.PriorityRule;
 import baton.controller.apply.change.RequeueOption;
@@ -26,6 +27,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.ExpeditedRequeue;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LateLaunch;
@@ -218,7 +220,7 @@ public final class NextRun {
         !RequeueOption.allows(change, job)
             && change.follows(JobRule.EXIT_CODES_HEED_NO_REQUEUE)
             && Behaviour.NO_REQUEUE_OUTRANKS_EXIT_CODES.in(EmulatedRelease.of(change.config()));
-    if (!ended || forbidden || (!again && !held) || isOfCancelledArray(change, job)) {
+    if (!ended || forbidden || (!again && !held) || isPartOfCancelled(change, job)) {
       return false;
     }
     Transitions.bring(change, next, JobState.PENDING)
@@ -248,11 +250,13 @@ public final class NextRun {
         || (isAskedFor && job.request().batch() && job.state() != JobState.CANCELLED);
   }
 
-  private static boolean isOfCancelledArray(Change change, Job job) {
+  private static boolean isPartOfCancelled(Change change, Job job) {
     Job head = JobArrays.isTask(job) ? change.job(job.arrayJobId()) : null;
     return head != null
-        && head.state() == JobState.CANCELLED
-        && change.follows(ArrayRule.CANCELLED_ARRAYS_ARE_NOT_REQUEUED);
+        ? head.state() == JobState.CANCELLED
+            && change.follows(ArrayRule.CANCELLED_ARRAYS_ARE_NOT_REQUEUED)
+        : HetGroups.isAnyCancelled(change.state(), job)
+            && change.follows(HetJobRule.CANCELLED_COMPONENTS_OUTRANK_EXIT_CODES);
   }
 
   private static boolean isListed(Longs exitCodes, Job job) {

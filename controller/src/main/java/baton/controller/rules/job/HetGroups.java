@@ -2,6 +2,7 @@ package baton.controller.rules.job;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,6 +72,11 @@ public final class HetGroups {
    */
   public static boolean mayRequeue(ClusterState state, Job job) {
     return withOthers(state, job).stream().allMatch(one -> one.request().requeue());
+  }
+
+  /** True if the job or another of its components is cancelled. */
+  public static boolean isAnyCancelled(ClusterState state, Job job) {
+    return withOthers(state, job).stream().anyMatch(one -> one.state() == JobState.CANCELLED);
   }
 
   /** All components but the leader, in the order of their ids. */
