@@ -7,6 +7,7 @@ import baton.controller.apply.health.FeatureReboots;
 import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.PowerDownOnIdle;
+import baton.controller.apply.health.PowerRates;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;

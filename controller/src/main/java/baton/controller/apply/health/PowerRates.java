@@ -1,4 +1,4 @@
-package baton.controller.apply.node;
+package baton.controller.apply.health;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** SuspendRate and ResumeRate. A node counts for a minute, even if it is done sooner. */
-final class PowerRates {
+public final class PowerRates {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private PowerRates() {}
@@ -23,7 +23,7 @@ final class PowerRates {
    *
    * @param motion POWERING_DOWN or POWERING_UP
    */
-  static List<Node> atMost(
+  public static List<Node> atMost(
       List<Node> some, int rate, ClusterState state, NodeFlag motion, Instant now) {
     if (rate == 0 || some.isEmpty()) {
       return some;
@@ -41,7 +41,7 @@ final class PowerRates {
   }
 
   /** Counts the nodes that have just begun to power down, and up. */
-  static void count(Change change, int down, int up) {
+  public static void count(Change change, int down, int up) {
     if (down + up > 0 && change.follows(NodeRule.POWER_RATES_COUNT_WHOLE_MINUTES)) {
       ClusterFacts facts = change.facts();
       change.put(
