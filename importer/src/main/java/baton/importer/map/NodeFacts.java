@@ -9,6 +9,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.gres.GresInUse;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
@@ -17,7 +18,6 @@ import baton.controller.rules.topology.Topologies;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.Release;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -247,7 +247,9 @@ final class NodeFacts {
             .build();
     Node node = take(saved, Node.builder().name(name).definition(definition).build());
     // jobs for its devices would be held until it registers, and a cloud node never be woken
-    return node.toBuilder().gres(GresInventory.expected(config, node, List.of()).gres()).build();
+    return node.toBuilder()
+        .gres(GresInventory.expected(config, node, GresInUse.NOTHING).gres())
+        .build();
   }
 
   /** Since when it has been powered up or down, or has rebooted; null if it does not. */

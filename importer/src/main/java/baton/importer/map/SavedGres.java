@@ -7,6 +7,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.resource.GresKind;
 import baton.controller.query.WireGres;
 import baton.controller.rules.gres.ChangedGres;
+import baton.controller.rules.gres.GresInUse;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.GresJobState;
@@ -62,7 +63,7 @@ final class SavedGres {
     Node changed =
         node.toBuilder().definition(node.definition().toBuilder().gres(gres).build()).build();
     return changed.toBuilder()
-        .gres(GresInventory.expected(config, changed, List.of()).gres())
+        .gres(GresInventory.expected(config, changed, GresInUse.NOTHING).gres())
         .build();
   }
 

@@ -253,7 +253,16 @@ public enum NodeRule implements FormatRule {
   RECONFIGURATIONS_MAY_KEEP_BUSY_NODES(Format.V5),
 
   /** A node whose registration was invalid does not go down for its silence. */
-  INVALID_NODES_MAY_BE_SILENT(Format.V5);
+  INVALID_NODES_MAY_BE_SILENT(Format.V5),
+
+  /**
+   * A GRES without devices takes a new count while jobs hold some, and scontrol can withdraw held
+   * devices. A node that has less than its jobs hold still starts other jobs.
+   */
+  HELD_GRES_MAY_CHANGE(Format.V5),
+
+  /** The cores of a device must be whole sockets as the node reports them, not as configured. */
+  GRES_CORES_MATCH_REPORTED_SOCKETS(Format.V5);
 
   private final Format since;
 

@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.FitRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.command.JobStart;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -71,7 +72,11 @@ final class OversubscriptionGuard {
     int rows = CoreSharing.rows(change.state(), change.partition(start.partition()));
     boolean memoryCounts =
         SelectTypeParameter.CR_MEMORY.isIn(change.config().selectTypeParameters());
-    return (memoryCounts ? amounts : amounts.withMemory(0)).fitsIn(NodeResources.of(node))
+    Resources offered = NodeResources.of(node);
+    if (change.follows(NodeRule.HELD_GRES_MAY_CHANGE)) {
+      amounts = amounts.withGres(amounts.gres().competingWith(wanted.gres(), offered.gres()));
+    }
+    return (memoryCounts ? amounts : amounts.withMemory(0)).fitsIn(offered)
         && !wanted.cores().intersects(SharedCores.full(shared, rows));
   }
 

@@ -204,7 +204,7 @@ public final class NodeUpdates {
     if (!GresInventory.mayBecome(node, command.gres())) {
       return SlurmError.ESLURM_INVALID_GRES;
     }
-    change.put(NodeDevices.counted(change, change.config(), next));
+    change.put(NodeDevices.updated(change, next));
     return null;
   }
 

@@ -87,8 +87,7 @@ public final class Registration {
     NodeDescriptions.register(change, node, said, command.description(), next);
     String fault = fault(change, node.definition(), said, leastMemoryPercent(change, node));
     if (change.follows(JobRule.GRES_ARE_COUNTED)) {
-      GresInventory.Taken gres =
-          GresInventory.of(change.config(), next.build(), change.holdingsOn(node.name()));
+      GresInventory.Taken gres = NodeDevices.registered(change, next.build());
       next.gres(gres.gres());
       fault = joined(gres.fault(), fault);
     }

@@ -113,6 +113,27 @@ public record Gres(Map<GresKind, GresAmount> amounts) {
     return new Gres(barred);
   }
 
+  /**
+   * The part of these holdings that must fit in a node beside a new job: devices, unless the node
+   * offers none of their sort, and what the job wants too. A node may have less of the rest than
+   * its jobs hold.
+   */
+  public Gres competingWith(Gres wanted, Gres offered) {
+    if (isNone()) {
+      return this;
+    }
+    Map<GresKind, GresAmount> competing = new LinkedHashMap<>();
+    amounts.forEach((kind, amount) -> {
+      boolean byDevice =
+          !amount.devices().isEmpty()
+              && offered.amounts.keySet().stream().anyMatch(one -> one.hasDevicesOf(kind.name()));
+      if (byDevice || wanted.of(kind).count() != 0) {
+        competing.put(kind, amount);
+      }
+    });
+    return new Gres(competing);
+  }
+
   public boolean fitsIn(Gres other) {
     return amounts.entrySet().stream()
         .allMatch(one -> one.getValue().fitsIn(other.of(one.getKey())));

@@ -61,8 +61,10 @@ public record GresAmount(long count, BitString devices, Longs perDevice) {
     if (isUncounted()) {
       return this;
     }
+    // Jobs may hold more than a node has left, and a negative count could read as UNCOUNTED.
     return perDevice.isEmpty()
-        ? new GresAmount(count - taken(other), devices.andNot(other.devices), Longs.EMPTY)
+        ? new GresAmount(
+            Math.max(0, count - taken(other)), devices.andNot(other.devices), Longs.EMPTY)
         : ofParts(parts(other, -1));
   }
 

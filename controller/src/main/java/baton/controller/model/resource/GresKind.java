@@ -14,6 +14,8 @@ public record GresKind(String name, String type) {
   /** Parts of GPUs that several jobs may hold at once. */
   private static final Set<String> SHARES = Set.of("mps", "shard");
 
+  private static final Set<String> GPUS_AND_SHARES = Set.of(GPU, "mps", "shard");
+
   public static boolean isShare(String name) {
     return SHARES.contains(name);
   }
@@ -25,6 +27,16 @@ public record GresKind(String name, String type) {
   /** True if one of the other will do where this was asked for. */
   public boolean includes(GresKind other) {
     return name.equals(other.name) && (type == null || type.equals(other.type));
+  }
+
+  /** The names of the resources that use the devices of this one, itself included. */
+  public static Set<String> withSameDevices(String name) {
+    return isShare(name) || isGpu(name) ? GPUS_AND_SHARES : Set.of(name);
+  }
+
+  /** True if this uses the same devices as the resource of that name. */
+  public boolean hasDevicesOf(String other) {
+    return withSameDevices(name).contains(other);
   }
 
   /** The resource whose devices these are: those of shares are the GPUs, by the same numbers. */

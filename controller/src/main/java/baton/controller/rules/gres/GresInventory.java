@@ -4,13 +4,11 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.GresGroup;
 import baton.controller.model.GresLine;
 import baton.controller.model.GresTypeCount;
-import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeGres;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeLifecycle;
@@ -36,6 +34,8 @@ public final class GresInventory {
   private final ClusterConfig config;
   private final NodeDefinition node;
   private final List<GresLine> found;
+  private final int sockets;
+  private final int coresPerSocket;
   private String fault;
 
   /**
@@ -46,35 +46,45 @@ public final class GresInventory {
    */
   public record Taken(List<NodeGres> gres, String fault) {}
 
-  private GresInventory(ClusterConfig config, NodeDefinition node, List<GresLine> found) {
+  private GresInventory(
+      ClusterConfig config, NodeDefinition node, List<GresLine> found, NodeRegistration layout) {
     this.config = config;
     this.node = node;
     this.found = found;
+    boolean reported = layout != null && layout.sockets() > 0 && layout.coresPerSocket() > 0;
+    this.sockets = reported ? layout.sockets() : node.sockets();
+    this.coresPerSocket = reported ? layout.coresPerSocket() : node.coresPerSocket();
   }
 
-  /**
-   * As it stands, by slurm.conf and what the node told last.
-   *
-   * @param holdings who holds what there: what jobs use does not change under them
-   */
-  public static Taken of(ClusterConfig config, Node node, List<Holding> holdings) {
-    return taken(config, node, holdings, isBelieved(node) ? node.definition() : null);
+  /** As it stands, by slurm.conf and what the node told last. */
+  public static Taken of(ClusterConfig config, Node node, GresInUse inUse) {
+    return taken(config, node, inUse, isBelieved(node) ? node.definition() : null, null);
+  }
+
+  /** The same for a node that has just registered, with its sockets as it reports them. */
+  public static Taken reported(ClusterConfig config, Node node, GresInUse inUse) {
+    return taken(config, node, inUse, null, node.registration().getFirst());
   }
 
   /**
    * The same as {@link #of}, but any powered-down node that has never registered is believed, as a
    * cloud node is: it cannot register before a job wakes it.
    */
-  public static Taken expected(ClusterConfig config, Node node, List<Holding> holdings) {
+  public static Taken expected(ClusterConfig config, Node node, GresInUse inUse) {
     boolean believed = isBelieved(node) || isOffAndUnheard(node);
-    return taken(config, node, holdings, believed ? CloudGres.checked(node.definition()) : null);
+    return taken(config, node, inUse, believed ? CloudGres.checked(node.definition()) : null, null);
   }
 
   /**
    * @param believed what the node counts as having until it registers; null if only a promise
+   * @param layout has the sockets that devices' cores must match; null for those of slurm.conf
    */
   private static Taken taken(
-      ClusterConfig config, Node node, List<Holding> holdings, NodeDefinition believed) {
+      ClusterConfig config,
+      Node node,
+      GresInUse inUse,
+      NodeDefinition believed,
+      NodeRegistration layout) {
     NodeDefinition defined = node.definition();
     boolean told = !node.registration().isEmpty();
     if (defined.gres() == null) {
@@ -82,11 +92,11 @@ public final class GresInventory {
     }
     List<GresLine> found = believed == null ? List.of() : CloudGres.of(config, believed);
     found = told ? node.registration().get(0).gres() : found;
-    GresInventory inventory = new GresInventory(config, defined, found);
+    GresInventory inventory = new GresInventory(config, defined, found, layout);
     List<NodeGres> all = new ArrayList<>();
     for (String name : ConfiguredGres.names(config)) {
       NodeGres now = told || believed != null ? inventory.take(name) : inventory.promised(name);
-      NodeGres kept = inventory.unlessUsed(name, now, node, holdings);
+      NodeGres kept = inventory.unlessUsed(name, now, node, inUse);
       if (kept != null) {
         all.add(kept);
       }
@@ -134,7 +144,7 @@ public final class GresInventory {
     List<GresLine> lines = CloudGres.of(config, CloudGres.checked(node.definition()));
     NodeRegistration told = NodeRegistration.builder().node(node.name()).gres(lines).build();
     Node registered = node.toBuilder().registration(List.of(told)).build();
-    return registered.toBuilder().gres(of(config, registered, List.of()).gres()).build();
+    return registered.toBuilder().gres(of(config, registered, GresInUse.NOTHING).gres()).build();
   }
 
   /** Whether a node has never been there: it is started for jobs that want what it is to have. */
@@ -161,31 +171,17 @@ public final class GresInventory {
         : counted(name, configured, configured.types(), 0).build();
   }
 
-  private NodeGres unlessUsed(String name, NodeGres now, Node before, List<Holding> holdings) {
+  private NodeGres unlessUsed(String name, NodeGres now, Node before, GresInUse inUse) {
     NodeGres old =
         before.gres().stream().filter(one -> one.name().equals(name)).findFirst().orElse(null);
-    if (old == null) {
-      return now;
-    }
-    long count = now == null ? 0 : now.count();
-    long devices = now == null ? 0 : now.deviceCount();
-    // until a node has told of its devices, they are not given out
-    boolean other = old.deviceCount() != devices && old.deviceCount() != 0;
-    boolean used =
-        (old.count() != count || other)
-            && holdings.stream().anyMatch(held -> holds(held.held().gres(), name));
-    if (!used) {
+    if (!inUse.forbids(name, old, now, node.gres())) {
       return now;
     }
     blame(
         String.format(
-            "gres/%s count changed and jobs are using them (%d != %d)", name, old.count(), count));
+            "gres/%s count changed and jobs are using them (%d != %d)",
+            name, old == null ? 0 : old.count(), now == null ? 0 : now.count()));
     return old;
-  }
-
-  private static boolean holds(Gres held, String name) {
-    return held.amounts().entrySet().stream()
-        .anyMatch(one -> one.getKey().name().equals(name) && one.getValue().count() != 0);
   }
 
   /** The first fault is told. */
@@ -291,9 +287,9 @@ public final class GresInventory {
       }
       cores.set(first, last + 1);
     }
-    int socket = node.coresPerSocket();
+    int socket = coresPerSocket;
     if (Behaviour.GRES_CORES_ARE_WHOLE_SOCKETS.in(EmulatedRelease.of(config))) {
-      for (int i = 0; i < node.sockets(); i++) {
+      for (int i = 0; i < sockets; i++) {
         int here = cores.get(i * socket, (i + 1) * socket).cardinality();
         if (here != 0 && here != socket) {
           blame(

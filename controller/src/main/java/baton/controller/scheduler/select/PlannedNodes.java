@@ -250,8 +250,9 @@ final class PlannedNodes {
       boolean shares =
           job != null && !job.allocation().isEmpty() && job.allocation().get(0).oversubscribed();
       Resources taken = taken(holding, job, node.definition());
-      if (!taken.gres().isNone() && !taken.gres().fitsIn(all.gres())) {
-        // OversubscriptionGuard drops every start on a node that lacks what this job holds
+      Gres devices = taken.gres().competingWith(Gres.NONE, all.gres());
+      if (!devices.isNone() && !devices.fitsIn(all.gres())) {
+        // OversubscriptionGuard drops every start on a node that lacks this job's devices
         taken = taken.withCores(all.cores());
         shares = false;
       }

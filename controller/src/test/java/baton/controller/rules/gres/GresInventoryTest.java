@@ -58,7 +58,7 @@ class GresInventoryTest {
   }
 
   private static GresInventory.Taken taken(Release release, Node node) {
-    return GresInventory.of(config(release), node, List.of());
+    return GresInventory.of(config(release), node, GresInUse.NOTHING);
   }
 
   @ParameterizedTest
@@ -126,7 +126,7 @@ class GresInventoryTest {
             .flags(NodeFlag.POWERED_DOWN.bit())
             .definition(node.definition().toBuilder().gresLines(List.of(lines)).build())
             .build();
-    return GresInventory.expected(config(Release.V24_11), off, List.of())
+    return GresInventory.expected(config(Release.V24_11), off, GresInUse.NOTHING)
         .gres()
         .get(0)
         .groups()

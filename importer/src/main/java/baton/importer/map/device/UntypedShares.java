@@ -9,12 +9,12 @@ import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.gres.ChangedGres;
+import baton.controller.rules.gres.GresInUse;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.job.JobLifecycle;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -64,6 +64,8 @@ public final class UntypedShares {
     }
     Node plain =
         node.toBuilder().definition(node.definition().toBuilder().gres(text).build()).build();
-    return plain.toBuilder().gres(GresInventory.expected(config, plain, List.of()).gres()).build();
+    return plain.toBuilder()
+        .gres(GresInventory.expected(config, plain, GresInUse.NOTHING).gres())
+        .build();
   }
 }

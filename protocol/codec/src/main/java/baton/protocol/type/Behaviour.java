@@ -893,6 +893,8 @@ public enum Behaviour {
   GRES_CORES_ARE_WHOLE_SOCKETS(V24_11),
   /** A type that a node reports must stand in slurm.conf, if types do. */
   GRES_TYPES_MUST_BE_KNOWN(V23_11),
+  /** A reconfiguration forgets what nodes reported, so a held GRES may get a new count (gres.c). */
+  RECONFIGURATIONS_RECOUNT_GRES(V23_11),
   /** A start ends a job that holds devices of a type that its node's Gres lacks (gres.c). */
   STARTS_CHECK_HELD_GRES_TYPES(V23_11),
   /** A start ends the jobs on shards or MPS shares of a node that now has fewer (gres.c). */
