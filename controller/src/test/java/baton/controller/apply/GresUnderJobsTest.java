@@ -207,6 +207,19 @@ class GresUnderJobsTest {
     assertEquals(2, node().gres().getLast().groups().size());
   }
 
+  @Test
+  void anUntypedShareGetsTheTypeOfItsDevice() {
+    configure("24.11", "gpu:a100:1,gpu:v100:1,shard:a100:4,shard:v100:4");
+    register(
+        files("gpu", 1).type("a100"),
+        files("gpu", 1).type("v100"),
+        files("shard", 4).type("a100"),
+        files("shard", 4).type("v100"));
+    assertEquals("shard:a100:3(3/4,0/4),shard:v100:0(0/4,0/4)", devices(started("shard:3")));
+    assertEquals("shard:a100:0(0/4,0/4),shard:v100:2(0/4,2/4)", devices(started("shard:2")));
+    assertFalse(runs(submit("shard:3")));
+  }
+
   @ParameterizedTest
   @CsvSource({"1, true", "2, false"})
   void coresOfDevicesMatchTheSocketsThatTheNodeReports(int sockets, boolean drains) {

@@ -9,6 +9,7 @@ import baton.controller.model.resource.GresKind;
 import baton.controller.rules.gres.GresNeed;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -293,7 +294,10 @@ final class DevicePick {
       return GresAmount.counted(count);
     }
     if (GresKind.isShare(stock.name())) {
-      return GresAmount.ofParts(parts);
+      BitSet ofType = devicesOf(type);
+      long[] own = new long[parts.length];
+      Arrays.setAll(own, device -> type == null || ofType.get(device) ? parts[device] : 0);
+      return GresAmount.ofParts(own);
     }
     BitSet own = new BitSet();
     own.or(picked);
@@ -305,14 +309,18 @@ final class DevicePick {
         own.set(i);
       }
     } else if (type != null) {
-      BitSet ofType = new BitSet();
-      for (GresGroup group : stock.groups()) {
-        if (Objects.equals(group.type(), type)) {
-          ofType.or(group.devices().toBitSet());
-        }
-      }
-      own.and(ofType);
+      own.and(devicesOf(type));
     }
     return GresAmount.of(BitString.of(parts.length, own));
+  }
+
+  private BitSet devicesOf(String type) {
+    BitSet devices = new BitSet();
+    for (GresGroup group : stock.groups()) {
+      if (Objects.equals(group.type(), type)) {
+        devices.or(group.devices().toBitSet());
+      }
+    }
+    return devices;
   }
 }
