@@ -61,6 +61,18 @@ class LicenseTest {
             .build());
   }
 
+  @ParameterizedTest
+  @CsvSource({"a, a|b, a:1", "a:2, a|b, b:1", "a, b|a, b:1", "a:2, a|a, "})
+  void aRunningJobTakesTheFirstFreeAlternative(String others, String asked, String given) {
+    cluster.configure(config -> config.release("26.05"));
+    accepted(others);
+    JobId id = accepted("b").id();
+    cluster.schedule();
+    update(Fixture.ROOT, id, asked);
+    assertEquals(asked, cluster.job(id).request().licenses());
+    assertEquals(given, cluster.job(id).heldLicenses());
+  }
+
   @Test
   void whoFindsNoneWaitsUntilOthersHaveCleanedUp() {
     Job first = accepted("a:2");

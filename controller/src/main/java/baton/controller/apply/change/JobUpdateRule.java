@@ -118,7 +118,10 @@ public enum JobUpdateRule implements FormatRule {
   /**
    * A job survives a new time limit although slurmctld's EndTime had left it one of 8,000 years.
    */
-  OVERFLOWED_LIMITS_END_NO_JOBS(Format.V5);
+  OVERFLOWED_LIMITS_END_NO_JOBS(Format.V5),
+
+  /** A running job that is given alternative licenses holds the first free one, or none. */
+  UPDATED_ALTERNATIVES_GIVE_ONE_LICENSE(Format.V5);
 
   private final Format since;
 

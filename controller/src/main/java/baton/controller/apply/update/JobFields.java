@@ -16,12 +16,14 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.tres.TresPerTask;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import java.util.List;
 import java.util.Objects;
 
 /** A job's update, in slurmctld's order: the fields checked before its priority, and after. */
@@ -44,10 +46,7 @@ final class JobFields {
     }
     String licenses = request.licenses();
     if (!JobLifecycle.isPending(job) && !Objects.equals(licenses, job.request().licenses())) {
-      next.heldLicenses(
-          change.follows(JobUpdateRule.UPDATED_LICENSES_ARE_SPELLED_OUT)
-              ? Licenses.parse(licenses).map(Licenses::text).orElse(null)
-              : licenses);
+      next.heldLicenses(heldLicenses(change, job, licenses));
     }
     String reservation = request.reservation();
     // The reason of a held job says who may release it.
@@ -90,6 +89,22 @@ final class JobFields {
       request.requeue(wanted.requeue() != 0);
     }
     return refusal;
+  }
+
+  /** What a running job holds after an update to these licenses; null for none. */
+  private static String heldLicenses(Change change, Job job, String licenses) {
+    if (!change.follows(JobUpdateRule.UPDATED_LICENSES_ARE_SPELLED_OUT)) {
+      return licenses;
+    }
+    Licenses held = Licenses.parse(licenses).orElse(Licenses.NONE);
+    if (held.anyOne() && change.follows(JobUpdateRule.UPDATED_ALTERNATIVES_GIVE_ONE_LICENSE)) {
+      Job asking =
+          job.toBuilder().request(job.request().toBuilder().licenses(licenses).build()).build();
+      held =
+          FreeLicenses.of(change.state(), change.now())
+              .grantAfter(List.of(job), asking, job.endTime());
+    }
+    return held == null ? null : held.text();
   }
 
   static SlurmError afterPriority(
