@@ -5,8 +5,8 @@ import baton.controller.model.Effect;
 import baton.controller.model.Job;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.Sluid;
-import baton.controller.rules.job.Cron;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.time.Instant;
@@ -22,12 +22,13 @@ public final class EndedRun {
 
   /** The run that holds the job's nodes; none if they may have a later one than the state knows. */
   public static Sluid of(ClusterFacts facts, Job job) {
+    boolean isCron = RequestFlag.CRON_JOB.isIn(job.request().bitFlags());
     // a node that shows a restored job, or a crontab's after a crash, may be showing its next run
     boolean isInDoubt =
         job.restored()
             || job.restartInDoubt()
             || beganBefore(job, facts.restoredAt())
-            || (Cron.isOf(job) && beganBefore(job, facts.unsavedAt()));
+            || (isCron && beganBefore(job, facts.unsavedAt()));
     return isInDoubt ? Sluid.NONE : job.sluid();
   }
 
