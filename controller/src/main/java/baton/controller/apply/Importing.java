@@ -4,6 +4,7 @@ import baton.controller.apply.accounting.AccountingLists;
 import baton.controller.apply.accounting.DbdRecords;
 import baton.controller.apply.accounting.JobCompQueue;
 import baton.controller.apply.accounting.UsageRounding;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.NodeRule;
@@ -76,10 +77,7 @@ final class Importing {
     }
     part.partitions().forEach(change::put);
     part.goneJobs().forEach(change::removeJob);
-    for (Job job : part.jobs()) {
-      change.removeJob(job.id());
-      change.put(job.toBuilder());
-    }
+    part.jobs().forEach(job -> replace(change, job));
     // slurmctld has told of them
     change.forgetTransitions();
     part.steps().forEach(change::put);
@@ -121,6 +119,17 @@ final class Importing {
       part.reservations().forEach(change::put);
     } else if (part.reservationBatch() == 1 || part.last()) {
       change.putReservations(part.reservations());
+    }
+  }
+
+  private static void replace(Change change, Job job) {
+    change.removeJob(job.id());
+    change.put(job.toBuilder());
+    // A new task counts as one that has just left its array, and so gets the array's reason.
+    Job stored = change.job(job.id());
+    if (stored.waitedFor() != job.waitedFor()
+        && change.follows(AccountingRule.IMPORTED_TASKS_KEEP_THEIR_LAST_REASON)) {
+      change.put(stored.toBuilder().waitedFor(job.waitedFor()));
     }
   }
 

@@ -10,6 +10,9 @@ public enum AccountingRule implements FormatRule {
   /** Jobs, steps, nodes and reservations are told to slurmdbd, where slurm.conf names one. */
   SLURMDBD_IS_TOLD(Format.V2),
 
+  /** An imported task keeps the reason that it last waited for; it got that of its array. */
+  IMPORTED_TASKS_KEEP_THEIR_LAST_REASON(Format.V5),
+
   /** The default of MaxDBDMsgs counts the nodes that MaxNodeCount allows. */
   QUEUES_COUNT_FUTURE_NODES(Format.V5),
 
