@@ -68,6 +68,17 @@ final class AllocationLookupTest {
   }
 
   @Test
+  void notTaskZeroForTheZeroThat2511Sends() {
+    startArray();
+    JobAllocationInfoRequest asked =
+        JobAllocationInfoRequest.builder().jobId(FIRST).stepId(0).build();
+    assertEquals(
+        FIRST,
+        firstOf(
+            controller.ask(Release.V25_11, MessageType.REQUEST_HET_JOB_ALLOC_INFO, asked, OWNER)));
+  }
+
+  @Test
   void noOtherTaskForOneThatDoesNotExist() {
     startArray();
     JobStepCreateRequest asked =

@@ -33,6 +33,7 @@ import baton.protocol.message.ResourceAllocationList;
 import baton.protocol.message.ReturnCode;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -180,9 +181,10 @@ public final class AllocationHandlers {
   private Answer described(Request request, boolean asList) {
     JobAllocationInfoRequest asked = (JobAllocationInfoRequest) request.body();
     ClusterState state = context.snapshots().current();
-    // srun 26.05 sends the task of --jobid=12_1 as the step
     JobId jobId =
-        asList && asked.stepId() != NoVal.NO_VAL
+        asList
+                && Behaviour.LOOKUPS_NAME_THEIR_TASK.in(request.release())
+                && asked.stepId() != NoVal.NO_VAL
             ? state.arrays().task(asked.jobId(), asked.stepId()).orElse(asked.jobId())
             : asked.jobId();
     Job job = state.jobs().get(jobId).orElse(null);

@@ -40,6 +40,8 @@ public enum Behaviour {
   MESSAGES_NAME_THEIR_RUN(V25_11),
   /** sbcast names a heterogeneous job's components one by one; before, the leader meant all. */
   SBCAST_ASKS_FOR_EACH_COMPONENT(V25_05),
+  /** srun's lookup has the task of --jobid=12_1 as its step. 25.11 sends 0 there (allocate.c). */
+  LOOKUPS_NAME_THEIR_TASK(V26_05),
   /** A client leaves a job's owner to its credential by naming nobody, user 99; before, NO_VAL. */
   UNNAMED_OWNERS_ARE_NOBODY(V23_02),
   /** sbatch names the number of tasks that --ntasks-per-node implies (sbatch/opt.c). */
