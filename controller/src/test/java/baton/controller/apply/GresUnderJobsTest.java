@@ -79,6 +79,15 @@ class GresUnderJobsTest {
     assertEquals(Reply.ACCEPTED, cluster.apply(update).reply());
   }
 
+  @Test
+  void aNewTypeFreesNothingThatIsHeld() {
+    configure("24.11", "tmp:100");
+    register(tmp(100));
+    started("tmp:60");
+    configure("24.11", "tmp:ssd:100");
+    assertFalse(runs(submit("tmp:100")));
+  }
+
   private JobId submit(String gres) {
     return cluster.accepted(
         Fixture.batch().memoryMiB(100).tresPerNode(gres == null ? null : "gres/" + gres));

@@ -6,7 +6,9 @@ import baton.controller.model.resource.GresAmount;
 import baton.controller.model.resource.GresKind;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * What jobs hold of a node's generic resources, and so what must stay as it is. Jobs hold devices
@@ -47,6 +49,9 @@ public record GresInUse(List<Holding> holdings, Freedom freedom) {
               kind -> kind.hasDevicesOf(name),
               held -> !held.devices().isEmpty() && held.devices().size() != devices);
     }
+    if (now != null && devices == 0 && allows(Freedom.UNCOUNTED) && losesHeldType(old, now)) {
+      return true;
+    }
     // until a node has told of its devices, they are not given out
     boolean other = old.deviceCount() != devices && old.deviceCount() != 0;
     if (old.count() == (now == null ? 0 : now.count()) && !other) {
@@ -63,6 +68,24 @@ public record GresInUse(List<Holding> holdings, Freedom freedom) {
             held.isUncounted()
                 ? !allows(Freedom.UNCOUNTED)
                 : held.count() != 0 && !(mayBeRecounted && held.devices().isEmpty()));
+  }
+
+  /** Under another type, what jobs hold of a resource without devices would count as free. */
+  private boolean losesHeldType(NodeGres old, NodeGres now) {
+    Set<GresKind> before = kinds(old);
+    Set<GresKind> after = kinds(now);
+    return !before.containsAll(after)
+        && holds(
+            kind -> before.contains(kind) && !after.contains(kind),
+            held -> !held.isUncounted() && held.devices().isEmpty());
+  }
+
+  private static Set<GresKind> kinds(NodeGres stock) {
+    return stock.types().isEmpty()
+        ? Set.of(new GresKind(stock.name(), null))
+        : stock.types().stream()
+            .map(one -> new GresKind(stock.name(), one.type()))
+            .collect(Collectors.toSet());
   }
 
   private boolean allows(Freedom least) {
