@@ -85,6 +85,8 @@ class GresUnderJobsTest {
     register(tmp(100));
     started("tmp:60");
     configure("24.11", "tmp:ssd:100");
+    register(tmp(100).type("ssd"));
+    assertFalse(isInvalid());
     assertFalse(runs(submit("tmp:100")));
   }
 

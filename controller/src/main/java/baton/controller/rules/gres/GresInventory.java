@@ -177,6 +177,12 @@ public final class GresInventory {
     if (!inUse.forbids(name, old, now, node.gres())) {
       return now;
     }
+    if (old != null
+        && now != null
+        && old.count() == now.count()
+        && old.deviceCount() == now.deviceCount()) {
+      return old; // only its type is new, which is no fault of the node
+    }
     blame(
         String.format(
             "gres/%s count changed and jobs are using them (%d != %d)",
