@@ -107,14 +107,25 @@ final class GresBackfillTest {
     assertEquals(minutes, minutesUntilStart(id));
   }
 
-  @ParameterizedTest
-  @CsvSource({"gpu:a100:4, a100", ","})
-  void jobsAvoidANodeWhoseHeldGpusSlurmConfNoLongerLists(String configured, String type) {
+  private void redefineHeldGpus(String configured, String type) {
     GresLine gpus = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build();
     equip("gpu:4", gpus);
     cluster.accepted(on(1).tresPerNode("gres/gpu:1").timeLimitMinutes(LONG_MINUTES));
     cluster.schedule();
     equip(configured, gpus.toBuilder().type(type).build());
+  }
+
+  @Test
+  void aNodeWhoseHeldGpusAreWithdrawnStillTakesOtherJobs() {
+    redefineHeldGpus(null, null);
+    JobId there = cluster.accepted(on(1));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(there).state());
+  }
+
+  @Test
+  void jobsAvoidANodeWhoseHeldGpusHaveANewType() {
+    redefineHeldGpus("gpu:a100:4", "a100");
 
     JobId anywhere = cluster.accepted(ofNodes(1));
     JobId there = cluster.accepted(on(1));
